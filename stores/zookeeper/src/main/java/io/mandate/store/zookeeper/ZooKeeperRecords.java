@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
@@ -22,15 +23,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records as persistent znodes. They are created when they are first written, with the paths above them. Thread-safe.
  *
- * <p>A server answers reads from its own copy. So a {@code sync} goes before them on the same connection: the server
- * then first receives what its leader has committed. A leader that was just replaced and has not noticed yet may still
- * take part in this (ZOOKEEPER-1675), and the answer may then be of a moment ago. That does no harm to elections,
- * because everything is decided by compare-and-set, which a majority carries out.
+ * <p>A server answers reads from its own copy. So a transaction that changes nothing goes before them on the same
+ * connection: a majority commits it, and the server applies it after everything that was acknowledged before. A
+ * {@code sync} is not enough (ZooKeeper Internals, "Consistency Guarantees"): a leader answers it from its own copy,
+ * even if a follower has applied more, or if it has been replaced (ZOOKEEPER-1675).
  */
 final class ZooKeeperRecords implements CasStore {
     /** From this length on, a lost connection may be due to the length. */
     private static final int LONG_RECORD_BYTES = 65_536;
 
+    private static final int ANY_VERSION = -1;
     private static final byte[] NO_CONTENT = {};
 
     /** @param stat of the znode; null if it was not written */
@@ -73,16 +75,20 @@ final class ZooKeeperRecords implements CasStore {
 
     @Override
     public CompletableFuture<List<VersionedRecord>> readAll(List<String> names) {
-        return connection.ask(client -> sync(client)
+        return connection.ask(client -> readBarrier(client)
                 .thenCombine(
-                        RequestLimits.oneByOne(names, name -> read(client, pathOf(name))), (synced, found) -> found));
+                        RequestLimits.oneByOne(names, name -> read(client, pathOf(name))), (passed, found) -> found));
     }
 
-    private CompletableFuture<Boolean> sync(ZooKeeper client) {
-        CompletableFuture<Code> synced = new CompletableFuture<>();
-        client.sync("/", (result, asked, context) -> synced.complete(Failures.codeOf(result)), null);
-        return synced.thenApply(code -> {
-            if (code == Code.OK) {
+    /** A check that fails is committed like one that holds. */
+    private CompletableFuture<Boolean> readBarrier(ZooKeeper client) {
+        CompletableFuture<Code> checked = new CompletableFuture<>();
+        client.multi(
+                List.of(Op.check(root, ANY_VERSION)),
+                (result, asked, context, results) -> checked.complete(Failures.codeOf(result)),
+                null);
+        return checked.thenApply(code -> {
+            if (code == Code.OK || code == Code.NONODE || code == Code.NOAUTH) {
                 return true;
             }
             throw failures.of(code, "read what is committed");

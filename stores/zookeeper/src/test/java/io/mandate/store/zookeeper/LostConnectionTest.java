@@ -2,7 +2,9 @@ package io.mandate.store.zookeeper;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.testkit.Answers;
 import java.util.concurrent.CompletableFuture;
@@ -99,5 +101,32 @@ class LostConnectionTest {
                         .filter(name -> name.startsWith("mandate-zookeeper"))
                         .toList(),
                 names -> names.isEmpty());
+    }
+
+    /** For all that this leader knows, the others have elected another one, which has acknowledged writes since. */
+    @Test
+    void aLeaderWithoutItsFollowersAnswersNoRead() throws Exception {
+        write("test/4", "content");
+        int leader = ENSEMBLE.leader();
+        int[] followers = IntStream.range(0, ENSEMBLE.size())
+                .filter(server -> server != leader)
+                .toArray();
+        try (ZooKeeperRecords atLeader =
+                new ZooKeeperRecords(ZooKeeperOptions.of("127.0.0.1:" + ENSEMBLE.portOf(leader)))) {
+            Answers.await(() -> atLeader.read("test/4"));
+            try {
+                for (int follower : followers) {
+                    ENSEMBLE.server(follower).freeze();
+                }
+
+                assertThatThrownBy(() ->
+                                atLeader.read("test/4").toCompletableFuture().join())
+                        .hasCauseInstanceOf(StoreException.class);
+            } finally {
+                for (int follower : followers) {
+                    ENSEMBLE.server(follower).thaw();
+                }
+            }
+        }
     }
 }
