@@ -15,10 +15,14 @@ record PlainStoreLedger(LeaseStore store, String key) implements Ledger {
 
     @Override
     public boolean append(Term term, Snapshot seen, String line) throws ExecutionException, InterruptedException {
-        String present = read().version();
-        return store.compareAndSet(key, Long.parseLong(present), seen.with(line), 0)
-                        .toCompletableFuture()
-                        .get()
-                instanceof CasResult.Written;
+        // The store has no unconditional write, and the next leader may write between these two requests.
+        CasResult result;
+        do {
+            long present = Long.parseLong(read().version());
+            result = store.compareAndSet(key, present, seen.with(line), 0)
+                    .toCompletableFuture()
+                    .get();
+        } while (!(result instanceof CasResult.Written));
+        return true;
     }
 }

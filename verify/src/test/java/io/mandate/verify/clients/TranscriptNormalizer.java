@@ -34,6 +34,7 @@ final class TranscriptNormalizer {
             Pattern.compile("\"(raft_term|raftTerm|raftIndex|raftAppliedIndex|dbSize|dbSizeInUse"
                     + "|RaftTerm|RaftIndex|RaftAppliedIndex|DBSize|DBSizeInUse)\" ?: ?[0-9]+");
 
+    private static final Pattern ID_PADDING = Pattern.compile("(?<=Member|cluster) +(?=<(member|cluster))");
     private static final Pattern HASH_FIELD = Pattern.compile("(\"hash\":|\"Hash\" : )([0-9]+)");
     private static final Pattern VERSION_FIELD = Pattern.compile("\"(version|Version)\"( ?: ?)\"[0-9.]+\"");
     private static final Pattern LOG_FIELD = Pattern.compile("\"(ts|caller|target|took|size)\":(\"[^\"]*\"|[0-9.]+)");
@@ -64,8 +65,8 @@ final class TranscriptNormalizer {
     }
 
     /**
-     * As {@link #name}, for an id in decimal and in hexadecimal. etcdctl pads the ids of leases with zeros, but not
-     * those of members.
+     * As {@link #name}, for an id in decimal and in hexadecimal. etcdctl pads the ids of leases with zeros, and those
+     * of members and clusters with blanks in some places.
      */
     void nameId(long id, String name) {
         name(Long.toUnsignedString(id), name);
@@ -80,6 +81,7 @@ final class TranscriptNormalizer {
                     "(?<![0-9a-zA-Z])" + Pattern.quote(entry.getKey()) + "(?![0-9a-zA-Z])",
                     Matcher.quoteReplacement(entry.getValue()));
         }
+        result = ID_PADDING.matcher(result).replaceAll(" ");
         result = NUMBER_FIELD.matcher(result).replaceAll("\"$1\":<number>");
         result = VERSION_FIELD.matcher(result).replaceAll("\"$1\"$2\"<version>\"");
         result = LOG_FIELD.matcher(result).replaceAll("\"$1\":<any>");

@@ -61,4 +61,13 @@ class TranscriptNormalizerTest {
         String answer = "b/1\nx\n\nelection/none\nput took place\n";
         assertThat(normalizer.normalize(answer)).isEqualTo(answer);
     }
+
+    @Test
+    void blanksThatPadAShortIdAreRemovedWithIt() {
+        normalizer.nameId(0xabcdef012345678L, "member-n1");
+        normalizer.nameId(0xbcdef012345678L, "cluster");
+
+        assertThat(normalizer.normalize("Member  abcdef012345678 added to cluster   bcdef012345678"))
+                .isEqualTo("Member <member-n1> added to cluster <cluster>");
+    }
 }
