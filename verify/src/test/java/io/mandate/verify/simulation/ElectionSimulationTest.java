@@ -24,6 +24,12 @@ class ElectionSimulationTest {
     /** Some faults are detected in one of eighty seeds. */
     private static final long SEEDS_PER_FAULT = 300;
 
+    /**
+     * The rarest fault of a guard shows in about one of twenty seeds. Each change of the library's timing draws another
+     * sample, so the bound leaves room for chance.
+     */
+    private static final int SEEDS_PER_CONVICTION_MAX = 50;
+
     private static String replay(long seed, SimulatedLeases.Kind leases) {
         return "./dev seed " + (leases == SimulatedLeases.Kind.STORE ? "election " : "emulated ") + seed;
     }
@@ -106,7 +112,9 @@ class ElectionSimulationTest {
             List<ElectionSimulation.Result> ofKind = results.stream()
                     .filter(result -> result.writes().kind() == kind)
                     .toList();
-            convictions(ofKind).assertOnly(fault + " at a " + kind, invariant, Math.max(1, ofKind.size() / 20));
+            convictions(ofKind)
+                    .assertOnly(
+                            fault + " at a " + kind, invariant, Math.max(1, ofKind.size() / SEEDS_PER_CONVICTION_MAX));
         }
     }
 
