@@ -204,8 +204,8 @@ class LauncherTest {
                 JAVA_TOOL_OPTIONS=-XX:+UseG1GC $1 dist/mandate status
                 """, shell);
         assertThat(outcome.lines())
-                .filteredOn(line -> line.matches("<-XX:.*(GC|MaxRAM=.*)>"))
-                .containsExactly("<-XX:+UseSerialGC>", "<-XX:MaxRAM=4g>", "<-XX:+UseZGC>");
+                .filteredOn(line -> line.matches("<-XX:.*(GC|HeapSizeLimit=.*|MaxRAM=.*)>"))
+                .containsExactly("<-XX:+UseSerialGC>", "<-XX:ErgoHeapSizeLimit=1g>", "<-XX:+UseZGC>");
     }
 
     @ParameterizedTest
