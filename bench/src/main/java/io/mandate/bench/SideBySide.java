@@ -1,6 +1,7 @@
 package io.mandate.bench;
 
 import io.mandate.bench.harness.Settings;
+import io.mandate.bench.harness.WakeUp;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
 import io.mandate.bench.metric.Row;
@@ -148,10 +149,14 @@ public final class SideBySide implements Callable<Integer> {
                 out.println("warming up the load generator");
                 runTurns(settings.warming(), binaries(false), directory, new Results());
             }
+            String wakeUpMicros = String.format(Locale.ROOT, "%.1f", WakeUp.medianMicros());
             Results results = measure(settings, binaries, directory);
             out.println();
             out.print(Table.render(results));
-            write(JsonReport.render(facts(settings, binaries), results));
+            out.println("Waking a thread took " + wakeUpMicros + " microseconds on this machine.");
+            Map<String, String> facts = facts(settings, binaries);
+            facts.put("wake-up, microseconds", wakeUpMicros);
+            write(JsonReport.render(facts, results));
             return results.isVoid() ? EXIT_VOID : CommandLine.ExitCode.OK;
         } finally {
             delete(directory);

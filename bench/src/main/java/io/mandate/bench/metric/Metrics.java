@@ -155,7 +155,7 @@ public final class Metrics {
     private static Groups groups(int count) {
         String work = count == 1 ? "1 group" : count + " groups";
         return new Groups(
-                metric(Row.GROUPS, work, "spawn to a put in every group", "s", Goal.NONE),
+                metric(Row.GROUPS, work, "spawn to a put in every group", "s", Goal.medianAtMost(3)),
                 metric(Row.GROUPS, work, "CAS, 256 outstanding in all, throughput", "/s", Goal.NONE),
                 metric(Row.GROUPS, work, "CAS, 256 outstanding in all, p99", "ms", Goal.NONE),
                 metric(Row.GROUPS, work, "CAS, 256 outstanding in all, servers' CPU per 1000", "s", Goal.NONE),
@@ -182,7 +182,7 @@ public final class Metrics {
                 metric(Row.WATCH, work, "put answered to leader's event, p50", "ms", Goal.NONE),
                 metric(Row.WATCH, work, "put answered to follower's event, p50", "ms", Goal.NONE),
                 metric(Row.WATCH, work, "follower after leader, p50", "ms", Goal.medianAtMost(2)),
-                metric(Row.WATCH, work, "follower after leader, p99", "ms", Goal.medianAtMost(2)));
+                metric(Row.WATCH, work, "follower after leader, p99", "ms", Goal.ratioAtMost(1)));
     }
 
     private static Metric metric(Row row, String work, String quantity, String unit, Goal goal) {
