@@ -42,6 +42,18 @@ final class Network {
         cut.add(new Link(from, to));
     }
 
+    /** Cuts all links between these members and the others, and heals the rest. */
+    void split(Set<Long> side) {
+        healAll();
+        for (long from : members.keySet()) {
+            for (long to : members.keySet()) {
+                if (side.contains(from) != side.contains(to)) {
+                    cut(from, to);
+                }
+            }
+        }
+    }
+
     void healAll() {
         cut.clear();
     }

@@ -7,8 +7,10 @@ import io.mandate.verify.simulation.timeline.Timeline;
 import io.mandate.verify.simulation.timeline.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +56,7 @@ public final class RaftSimulation {
                         1 + random.nextLong(random.nextBoolean() ? 2 * MILLIS : 50 * MILLIS)));
         changeNanosMax = MILLIS + random.nextLong(40 * MILLIS);
         disturbNanosMax = random.nextInt(3) == 0 ? 60 * MILLIS : 400 * MILLIS;
-        int voters = random.nextBoolean() ? 3 : 5;
+        int voters = random.nextInt(3, 6);
         Configuration initial =
                 Configuration.ofVoters(LongStream.rangeClosed(1, voters).toArray());
         RaftOptions options = new RaftOptions(
@@ -77,6 +79,9 @@ public final class RaftSimulation {
                     conduct());
             members.add(member);
             network.add(member);
+        }
+        if (random.nextInt(4) == 0) {
+            members.forEach(member -> member.whenElected(this::disturbNewLeader));
         }
     }
 
@@ -139,6 +144,23 @@ public final class RaftSimulation {
             default -> members.forEach(each -> each.ifLeading(core -> changeMembers(core, member.id())));
         }
         timeline.in(random.nextLong(disturbNanosMax), this::disturb);
+    }
+
+    /**
+     * Asks a leader for other members, and splits the network, before it has committed anything. Faults at random times
+     * rarely hit several leaders in a row at that moment, as the thesis' figure 3.7 and the bug of 2015 in its §4.1
+     * need.
+     */
+    private void disturbNewLeader(RaftCore leader) {
+        if (healed) {
+            return;
+        }
+        changeMembers(leader, anyMember().id());
+        Set<Long> side = members.stream()
+                .map(SimulatedMember::id)
+                .filter(id -> id == leader.leader() || random.nextInt(3) == 0)
+                .collect(Collectors.toSet());
+        network.split(side);
     }
 
     private void restart(SimulatedMember member) {

@@ -71,6 +71,7 @@ final class SimulatedMember {
     private final List<Ready> waitingWrites = new ArrayList<>();
     private boolean forcing;
     private long ledTerm;
+    private Consumer<RaftCore> elected = leader -> {};
 
     SimulatedMember(
             long id,
@@ -109,6 +110,11 @@ final class SimulatedMember {
 
     void conduct(Conduct next) {
         conduct = next;
+    }
+
+    /** Runs an action whenever this member has won an election, before it sends anything as the leader. */
+    void whenElected(Consumer<RaftCore> action) {
+        elected = action;
     }
 
     void start() {
@@ -198,6 +204,9 @@ final class SimulatedMember {
         List<Consumer<RaftCore>> events = List.copyOf(inbox);
         inbox.clear();
         events.forEach(event -> event.accept(running));
+        if (running.leader() == id && running.term() != ledTerm) {
+            elected.accept(running);
+        }
         for (var ready = running.ready(); ready.isPresent(); ready = running.ready()) {
             handle(running, ready.get());
         }

@@ -25,6 +25,7 @@ enum PlantedRaftMistake {
     TWO_MEMBERS_CHANGED_AT_ONCE("Configuration", "overlaps", AlwaysTrue.class, "Election Safety|Leader Completeness"),
     CHANGE_DURING_ANOTHER(
             "RaftLog", "isConfigurationCommitted", AlwaysTrue.class, "Election Safety|Leader Completeness"),
+    CHANGE_BEFORE_THE_FIRST_COMMIT("Leader", "mayChangeMembers", AlwaysTrue.class, "Leader Completeness"),
     TRANSFER_TO_ONE_THAT_LAGS("Leader", "hasWholeLog", AlwaysTrue.class, "Leadership Transfer"),
 
     /** Rare: it takes the events of the thesis' figure 3.7. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class RaftSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 15_000);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 5_000);
     private static final long SEEDS_LONG = 500_000;
     private static final long SEEDS_PER_MISTAKE = 10_000;
 

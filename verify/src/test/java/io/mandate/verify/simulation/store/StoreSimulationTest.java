@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 class StoreSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 5_000);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 20_000);
     private static final long SEEDS_PER_MISTAKE = 2_000;
     private static final long SEEDS_WITH_LITTLE_MEMORY = 500;
 
