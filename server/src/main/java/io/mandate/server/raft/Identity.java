@@ -243,7 +243,8 @@ final class Identity implements AutoCloseable {
         if (other.clusterId() != options.clusterId()) {
             return Optional.of("it belongs to cluster " + Long.toHexString(other.clusterId()) + ", this node to "
                     + Long.toHexString(options.clusterId())
-                    + ": check --initial-cluster and --initial-cluster-token on both");
+                    + ": check --initial-cluster and --initial-cluster-token on both; a member that was added needs"
+                    + " --initial-cluster-state existing");
         }
         return rejectionOfGroups(other.groups(), options.settings().groups());
     }

@@ -16,7 +16,7 @@ final class MemberRules {
         /** Whether the member has ever served. */
         boolean isStarted(long member);
 
-        /** Whether the member is connected, or is the leader. */
+        /** Whether the member has just answered the leader, or is the leader. */
         boolean isConnected(long member);
 
         /** Whether a learner has nearly all of the log. */

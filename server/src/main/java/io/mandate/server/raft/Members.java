@@ -80,7 +80,9 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
     }
 
     Optional<ClusterMember> at(String peerUrl) {
-        return list.stream().filter(member -> member.peerUrl().equals(peerUrl)).findFirst();
+        return list.stream()
+                .filter(member -> member.peerUrl().equalsIgnoreCase(peerUrl))
+                .findFirst();
     }
 
     /** By id. */

@@ -36,7 +36,7 @@ final class Membership implements ClusterMembers {
     /** The pause between two attempts to change the members, and between two steps of a group. */
     private static final long RETRY_MILLIS = 50;
 
-    /** How long a member may take to show that it runs, before another node takes its place. */
+    /** How long a member may take to show that it runs, before a change of members counts it as down. */
     private static final long ANSWER_MILLIS_MAX = 1_000;
 
     /** etcd's: a learner is ready with so much of the leader's log. */
@@ -243,25 +243,37 @@ final class Membership implements ClusterMembers {
 
     /** Decides a change on the leader of group 0. */
     private CompletableFuture<Members> decide(MemberRequest request, long deadlineNanos) {
-        return request.kind() == MemberRequest.Kind.JOIN
-                ? requireVacant(request).thenCompose(vacant -> decideNow(request, deadlineNanos))
-                : decideNow(request, deadlineNanos);
+        return runningMembers().thenCompose(running -> {
+            if (request.kind() == MemberRequest.Kind.JOIN) {
+                requireVacant(request, running);
+            }
+            return decide(request, running, deadlineNanos);
+        });
     }
 
     /** Two nodes with the same URL are a mistake, which must not cost the running one its place. */
-    private CompletableFuture<Void> requireVacant(MemberRequest request) {
-        Optional<ClusterMember> present =
-                members().at(request.peerUrl()).filter(member -> !member.disk().equals(request.disk()));
-        return present.map(member -> isRunning(member.id()))
-                .orElse(CompletableFuture.completedFuture(false))
-                .thenAccept(running -> {
-                    if (running) {
-                        throw new ReplicationException(
-                                Kind.PEER_URL_EXISTS,
-                                "member " + present.orElseThrow()
-                                        + " is running: stop it first, or give this node a peer URL of its own");
-                    }
+    private void requireVacant(MemberRequest request, Set<Long> running) {
+        members()
+                .at(request.peerUrl())
+                .filter(member -> !member.disk().equals(request.disk()) && running.contains(member.id()))
+                .ifPresent(member -> {
+                    throw new ReplicationException(
+                            Kind.PEER_URL_EXISTS,
+                            "member " + member + " is running: stop it first, or give this node a peer URL of its own");
                 });
+    }
+
+    /** Asks all members: the connection to a host that is dead, paused or cut off stays open for a while. */
+    private CompletableFuture<Set<Long>> runningMembers() {
+        Set<Long> running = ConcurrentHashMap.newKeySet();
+        CompletableFuture<?>[] answers = members().list().stream()
+                .map(member -> isRunning(member.id()).thenAccept(runs -> {
+                    if (runs) {
+                        running.add(member.id());
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(answers).thenApply(all -> running);
     }
 
     private CompletableFuture<Boolean> isRunning(long member) {
@@ -271,11 +283,11 @@ final class Membership implements ClusterMembers {
                         .handle((answer, failure) -> failure == null);
     }
 
-    private CompletableFuture<Members> decideNow(MemberRequest request, long deadlineNanos) {
+    private CompletableFuture<Members> decide(MemberRequest request, Set<Long> running, long deadlineNanos) {
         return driver.submit(() -> groupZero()
                         .changeConfiguration(
                                 present -> present.with(
-                                        MemberRules.apply(request, Members.of(present), new LeaderHealth())),
+                                        MemberRules.apply(request, Members.of(present), new LeaderHealth(running))),
                                 deadlineNanos))
                 .thenCompose(decided -> decided)
                 .thenApply(decided -> {
@@ -291,6 +303,12 @@ final class Membership implements ClusterMembers {
                 .map(io.mandate.keyspace.api.Member::id)
                 .collect(Collectors.toSet());
 
+        private final Set<Long> running;
+
+        LeaderHealth(Set<Long> running) {
+            this.running = running;
+        }
+
         @Override
         public boolean isStarted(long member) {
             return started.contains(member);
@@ -298,7 +316,7 @@ final class Membership implements ClusterMembers {
 
         @Override
         public boolean isConnected(long member) {
-            return member == self || network.isConnected(member);
+            return member == self || running.contains(member);
         }
 
         @Override

@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -182,6 +183,48 @@ class MembershipTest {
                         .satisfies(failed ->
                                 assertThat(ReplicationException.kindOf(failed)).isEqualTo(Kind.MEMBER_NOT_FOUND));
             }
+        }
+    }
+
+    /** Its connections stay open, as those of a host without power do. */
+    @Test
+    void aMemberThatStandsStillDoesNotCountForTheMajorityAfterARemoval() {
+        try (TestCluster cluster = cluster()) {
+            CompletableFuture<Void> paused = new CompletableFuture<>();
+            CompletableFuture<Void> resumed = new CompletableFuture<>();
+            long leader = cluster.membersByAddress().get(0);
+            eventually(
+                    "the leader to be in its place",
+                    () -> cluster.get(leader).status().isLeader());
+            long silent = leader % 3 + 1;
+            cluster.host(silent).loop().execute(() -> {
+                paused.complete(null);
+                resumed.join();
+            });
+            try {
+                get(paused);
+
+                assertThatThrownBy(() -> change(cluster, leader, MemberRequest.remove(silent % 3 + 1)))
+                        .satisfies(failed ->
+                                assertThat(ReplicationException.kindOf(failed)).isEqualTo(Kind.UNHEALTHY));
+                assertThat(change(cluster, leader, MemberRequest.remove(silent)).list())
+                        .hasSize(2);
+            } finally {
+                resumed.complete(null);
+            }
+        }
+    }
+
+    @Test
+    void capitalsInTheHostOfAPeerUrlMakeNoDifference() {
+        try (TestCluster cluster = cluster()) {
+            MemberRequest added = MemberRequest.add(cluster.prepare(4).replace("localhost", "LocalHost"), false);
+            assertThat(added.peerUrl()).contains("LocalHost");
+            change(cluster, 1, added);
+
+            cluster.start(4, true);
+
+            assertThat(TestCluster.id(cluster.get(4))).isEqualTo(added.id());
         }
     }
 }

@@ -11,6 +11,8 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.Future;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -48,6 +50,12 @@ final class PeerLink {
      * it, which a node that stops, or stands still, never does.
      */
     private static final int WELCOME_MILLIS_MAX = 5_000;
+
+    /**
+     * After so long without a response the other node is pinged, and after as long again the connection is replaced.
+     * TCP alone keeps a connection to a host that is gone for a quarter of an hour, and retries only every two minutes.
+     */
+    private static final int SILENCE_MILLIS_MAX = 5_000;
 
     private static final int BACKOFF_FIRST_MILLIS = 20;
     private static final int BACKOFF_MILLIS_MAX = 500;
@@ -113,6 +121,20 @@ final class PeerLink {
         List<InetSocketAddress> candidates = addresses;
         InetSocketAddress address = candidates.get(failures % candidates.size());
         peer = name(address);
+        transport.resolve(address).thenAcceptAsync(this::connectTo, transport.eventLoop());
+    }
+
+    private void connectTo(InetSocketAddress address) {
+        if (closed) {
+            return;
+        }
+        if (address.isUnresolved()) {
+            if (failures == 0) {
+                LOG.warn("peer-unresolved peer={}", peer);
+            }
+            connectLater(backoffMillis());
+            return;
+        }
         ChannelFuture connection = new Bootstrap()
                 .group(transport.eventLoop())
                 .channel(NioSocketChannel.class)
@@ -134,7 +156,7 @@ final class PeerLink {
                         channel.pipeline().addLast(decoder, new ResponseReader(decoder));
                     }
                 })
-                .connect(new InetSocketAddress(address.getHostString(), address.getPort()));
+                .connect(address);
         latestChannel = connection.channel();
         connection.addListener(result -> {
             if (!result.isSuccess()) {
@@ -148,6 +170,7 @@ final class PeerLink {
         });
     }
 
+    /** Counts a failure, so that the next attempt takes the next address. */
     private int backoffMillis() {
         int millis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_FIRST_MILLIS << Math.min(failures, 5));
         failures = (failures + 1) & Integer.MAX_VALUE;
@@ -223,6 +246,23 @@ final class PeerLink {
         pending.keySet().forEach(id -> fail(id, "this node is stopping"));
     }
 
+    private final class SilenceDetector extends IdleStateHandler {
+        SilenceDetector() {
+            super(SILENCE_MILLIS_MAX, 0, 0, TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        protected void channelIdle(ChannelHandlerContext context, IdleStateEvent silence) {
+            if (silence.isFirst()) {
+                // No call has the id 0, so the response is only read.
+                context.channel().writeAndFlush(Frame.call(context.alloc(), PeerTransport.PING, 0, 0, new byte[0]));
+            } else {
+                LOG.info("peer-silent peer={} after-millis={}", peer, SILENCE_MILLIS_MAX);
+                context.close();
+            }
+        }
+    }
+
     private final class ResponseReader extends SimpleChannelInboundHandler<ByteBuf> {
         private final FrameDecoder decoder;
         private boolean welcomed;
@@ -295,6 +335,7 @@ final class PeerLink {
                             failures = 0;
                             versions = hello.versions();
                             establishedChannel = channel;
+                            channel.pipeline().addFirst(new SilenceDetector());
                             LOG.info("peer-connected peer={} versions={}", peer, hello.versions());
                             transport.notifyListeners(listener -> listener.connected(member));
                         }
@@ -338,7 +379,7 @@ final class PeerLink {
             if (wasEstablished && !closed) {
                 connect();
             } else {
-                connectLater(refused ? BACKOFF_REFUSED_MILLIS : backoffMillis());
+                connectLater(backoffMillis() + (refused ? BACKOFF_REFUSED_MILLIS : 0));
             }
         }
 

@@ -15,11 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +38,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
 
     /** How long each step of {@link #close} waits for the event loop. */
     static final long CLOSE_MILLIS_MAX = 1_000;
+
+    /** The kind of call that the transport answers itself, to show that a connection works. */
+    static final int PING = 0;
 
     /** Receives what other nodes {@linkplain #send send}. */
     public interface MessageReceiver {
@@ -55,6 +60,12 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     private final @Nullable PeerSecurity security;
     private final EventLoop eventLoop;
     private final ExecutorService events;
+
+    /** At most one thread for each link: a slow name server must delay neither the loop nor the other links. */
+    private final ExecutorService lookups =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("peer-lookup", true));
+
+    private final UnaryOperator<InetSocketAddress> resolver;
     /** By member id. Changed on the event loop only. */
     private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
 
@@ -81,6 +92,24 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
             PeerRules rules,
             @Nullable PeerSecurity security,
             EventLoop eventLoop) {
+        this(
+                hello,
+                others,
+                rules,
+                security,
+                eventLoop,
+                address -> new InetSocketAddress(address.getHostString(), address.getPort()));
+    }
+
+    /** @param resolver looks up the name of a host, and may block */
+    PeerTransport(
+            PeerHello hello,
+            Map<Long, InetSocketAddress> others,
+            PeerRules rules,
+            @Nullable PeerSecurity security,
+            EventLoop eventLoop,
+            UnaryOperator<InetSocketAddress> resolver) {
+        this.resolver = resolver;
         this.hello = hello;
         this.rules = rules;
         this.security = security;
@@ -89,6 +118,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         this.events = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("peer-events", true));
         others.forEach((member, address) -> addLink(member, List.of(address)));
+        handle(0, PING, CompletableFuture::completedFuture);
     }
 
     /**
@@ -211,6 +241,16 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         eventLoop.submit(() -> links.values().forEach(PeerLink::close)).awaitUninterruptibly(CLOSE_MILLIS_MAX);
         port.close();
         events.shutdown();
+        lookups.shutdown();
+    }
+
+    /** Looks up a host again. The result is unresolved if its name is unknown. */
+    CompletableFuture<InetSocketAddress> resolve(InetSocketAddress address) {
+        try {
+            return CompletableFuture.supplyAsync(() -> resolver.apply(address), lookups);
+        } catch (RejectedExecutionException closing) {
+            return CompletableFuture.failedFuture(closing);
+        }
     }
 
     void notifyListeners(Consumer<PeerListener> event) {

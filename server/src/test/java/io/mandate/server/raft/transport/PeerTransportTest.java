@@ -13,11 +13,13 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -359,5 +361,65 @@ class PeerTransportTest {
         assertThatThrownBy(() -> client.call(port, GROUP, KIND, new byte[Frame.BYTES_MAX], TIMEOUT_MILLIS))
                 .isInstanceOf(TransportException.class)
                 .hasMessageContaining("larger than a frame");
+    }
+
+    @Test
+    void aSlowLookupOfOneMemberDoesNotDelayTheOthers() throws Exception {
+        int port = FreePorts.one();
+        transport(CLUSTER, port).handle(GROUP, KIND, CompletableFuture::completedFuture);
+        CompletableFuture<InetSocketAddress> slow = new CompletableFuture<>();
+        PeerTransport client = transports.create(
+                hello(PeerVersions.SUPPORTED, CLUSTER, 7),
+                new OneCluster(CLUSTER),
+                Map.of(9L, 9, (long) port, port),
+                address -> address.getPort() == port ? address : slow.join());
+        BlockingQueue<String> events = events(client);
+        try {
+            client.connect();
+
+            expect(events, "connected");
+            assertThat(client.call(port, GROUP, KIND, utf8("1"), TIMEOUT_MILLIS).join())
+                    .isEqualTo(utf8("1"));
+        } finally {
+            slow.complete(InetSocketAddress.createUnresolved("absent", 9));
+        }
+    }
+
+    @Test
+    void theNextAddressOfAMemberIsTriedIfAnotherNodeIsAtTheFirst() throws Exception {
+        List<Integer> ports = FreePorts.find(2);
+        for (int port : ports) {
+            transport(CLUSTER, port);
+        }
+        PeerTransport client = transport(CLUSTER, FreePorts.one());
+        BlockingQueue<String> events = events(client);
+        List<InetSocketAddress> addresses = ports.stream()
+                .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                .toList();
+
+        client.eventLoop().execute(() -> client.changeMembers(Map.of((long) ports.get(1), addresses)));
+
+        assertThat(events.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).startsWith("refused");
+        assertThat(events.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo("connected");
+    }
+
+    @Test
+    void aConnectionToANodeThatStandsStillIsReplacedAndAnIdleOneIsKept() throws Exception {
+        List<Integer> ports = FreePorts.find(2);
+        transport(CLUSTER, ports.get(0));
+        PeerTransport silent = transport(CLUSTER, ports.get(1));
+        BlockingQueue<String> ofIdle = events(connectedTo(ports.get(0)));
+        BlockingQueue<String> ofSilent = events(connectedTo(ports.get(1)));
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+
+        silent.eventLoop().execute(resumed::join);
+        try {
+            assertThat(ofSilent.poll(1, TimeUnit.MINUTES)).isEqualTo("lost");
+        } finally {
+            resumed.complete(null);
+        }
+
+        expect(ofSilent, "connected");
+        assertThat(ofIdle).isEmpty();
     }
 }

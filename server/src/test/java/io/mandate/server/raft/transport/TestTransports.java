@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -27,6 +28,12 @@ public final class TestTransports implements AutoCloseable {
 
     /** Creates a transport that does not listen, with the ports of other members by id. */
     public PeerTransport create(PeerHello hello, PeerRules rules, Map<Long, Integer> others) {
+        return create(hello, rules, others, UnaryOperator.identity());
+    }
+
+    /** As above, with a name server. */
+    PeerTransport create(
+            PeerHello hello, PeerRules rules, Map<Long, Integer> others, UnaryOperator<InetSocketAddress> resolver) {
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("test-loop", true), NioIoHandler.newFactory());
         loops.add(loop);
@@ -34,7 +41,7 @@ public final class TestTransports implements AutoCloseable {
                 .collect(Collectors.toMap(
                         Map.Entry::getKey,
                         other -> new InetSocketAddress(InetAddress.getLoopbackAddress(), other.getValue())));
-        PeerTransport transport = new PeerTransport(hello, addresses, rules, null, loop.next());
+        PeerTransport transport = new PeerTransport(hello, addresses, rules, null, loop.next(), resolver);
         open.add(transport);
         return transport;
     }
