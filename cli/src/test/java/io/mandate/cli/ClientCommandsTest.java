@@ -372,7 +372,7 @@ class ClientCommandsTest {
         Outcome refused = mandate("member", "promote", id);
         assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(refused.err()).contains("in sync with leader");
-        assertThat(mandate("member", "update", id, "http://127.0.0.1:10").out())
+        assertThat(mandate("member", "update", id, "127.0.0.1:10/").out())
                 .anyMatch(line -> line.matches(id + " +- +learner +http://127.0.0.1:10 +not started"));
         assertThat(mandate("member", "remove", id).out()).hasSize(2);
         assertThat(mandate("member", "remove", id).exitCode()).isEqualTo(ExitCode.NO);
@@ -382,5 +382,13 @@ class ClientCommandsTest {
         assertThat(only.get("name").getAsString()).isEqualTo("only");
         assertThat(only.get("role").getAsString()).isEqualTo("voter");
         assertUsage(mandate("member", "remove", "n2"), "'n2' is not a member's id");
+    }
+
+    @Test
+    void aMemberThatCouldNotBeStartedIsNotAdded() {
+        assertUsage(mandate("member", "add", "a,b", "http://127.0.0.1:9"), "NAME 'a,b' must consist of");
+        assertUsage(mandate("member", "add", "only", "http://127.0.0.1:9"), "NAME 'only' is that of a member");
+        assertUsage(mandate("member", "add", "n2", "http://127.0.0.1"), "URL: endpoint 'http://127.0.0.1'");
+        assertThat(mandate("member", "list", "--json").out()).hasSize(1);
     }
 }

@@ -198,6 +198,7 @@ class LauncherTest {
         ShellScript.Outcome outcome = run("""
                 $1 dist/mandate server
                 MANDATE_JAVA_OPTS=-Xmx4g $1 dist/mandate server
+                MANDATE_JAVA_OPTS=-Xms4g $1 dist/mandate server
                 MANDATE_JAVA_OPTS='-Da=b -XX:+UseZGC -Dc=d' $1 dist/mandate server
                 JDK_JAVA_OPTIONS=-XX:+UseParallelGC $1 dist/mandate server
                 JAVA_TOOL_OPTIONS=-XX:+UseG1GC $1 dist/mandate server
@@ -206,6 +207,9 @@ class LauncherTest {
         assertThat(outcome.lines())
                 .filteredOn(line -> line.matches("<-XX:.*(GC|HeapSizeLimit=.*|MaxRAM=.*)>"))
                 .containsExactly("<-XX:+UseSerialGC>", "<-XX:ErgoHeapSizeLimit=1g>", "<-XX:+UseZGC>");
+        assertThat(run("MANDATE_JAVA_OPTS=-XX:+DisableExplicitGC $1 dist/mandate server", shell)
+                        .lines())
+                .contains("<-XX:+UseSerialGC>", "<-XX:ErgoHeapSizeLimit=1g>");
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.mandate.cli.client;
 import com.google.gson.JsonObject;
 import io.grpc.MethodDescriptor;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.SettingException;
 import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.Member;
 import io.mandate.etcdapi.MemberAddRequest;
@@ -14,10 +15,12 @@ import io.mandate.etcdapi.MemberRemoveRequest;
 import io.mandate.etcdapi.MemberRemoveResponse;
 import io.mandate.etcdapi.MemberUpdateRequest;
 import io.mandate.etcdapi.MemberUpdateResponse;
+import io.mandate.store.etcd.Endpoint;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +38,9 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND")
 public final class MemberCommand implements Runnable {
     private static final List<String> HEADINGS = List.of("MEMBER", "NAME", "ROLE", "PEER URL", "CLIENT URLS");
+
+    /** What needs no quotes in a shell, and does not separate the members of {@code --initial-cluster}. */
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.-]*");
 
     @Spec
     private CommandSpec spec;
@@ -84,16 +90,16 @@ public final class MemberCommand implements Runnable {
     @Command(name = "list", description = "List the members.", mixinStandardHelpOptions = true)
     int list(@Mixin RequestOptions store) {
         try (StoreClient client = store.connect(null)) {
-            print(
-                    store.json,
-                    client.read(
-                                    ClusterGrpc.getMemberListMethod(),
-                                    MemberListRequest.newBuilder()
-                                            .setLinearizable(true)
-                                            .build())
-                            .getMembersList());
+            print(store.json, members(client));
             return ExitCode.OK;
         }
+    }
+
+    private static List<Member> members(StoreClient client) {
+        return client.read(
+                        ClusterGrpc.getMemberListMethod(),
+                        MemberListRequest.newBuilder().setLinearizable(true).build())
+                .getMembersList();
     }
 
     @Command(
@@ -103,9 +109,11 @@ public final class MemberCommand implements Runnable {
     int add(
             @Mixin RequestOptions store,
             @Parameters(paramLabel = "NAME", description = "The name that the new node will have.") String name,
-            @Parameters(paramLabel = "URL", description = "Its peer URL, as http://10.0.0.4:2380.") String peerUrl,
+            @Parameters(paramLabel = "URL", description = "Its peer URL, as http://10.0.0.4:2380.") String url,
             @Option(names = "--learner", description = "It does not vote until it is promoted.") boolean learner) {
+        String peerUrl = peerUrl(url);
         try (StoreClient client = store.connect(null)) {
+            requireUsable(name, members(client));
             MemberAddResponse answer = client.write(
                     ClusterGrpc.getMemberAddMethod(),
                     MemberAddRequest.newBuilder()
@@ -127,9 +135,30 @@ public final class MemberCommand implements Runnable {
                         "member " + Long.toHexString(added.getID()) + " added; start it with an empty data directory:");
                 out.println("mandate server --name " + name + " --initial-cluster-state existing --listen-peer-urls "
                         + peerUrl + " --initial-cluster " + cluster);
+                out.println("Add its --data-dir and --listen-client-urls, and --groups if the other members have it.");
                 out.flush();
             }
             return ExitCode.OK;
+        }
+    }
+
+    /** The URL in the form that a node makes of its own. */
+    private static String peerUrl(String url) {
+        try {
+            return Endpoint.parse(url).toString();
+        } catch (IllegalArgumentException refused) {
+            throw new SettingException("URL: " + refused.getMessage());
+        }
+    }
+
+    private static void requireUsable(String name, List<Member> members) {
+        if (!NAME.matcher(name).matches()) {
+            throw new SettingException(
+                    "NAME '" + name + "' must consist of letters, digits, '_', '.' and '-', as node-4");
+        }
+        if (members.stream().anyMatch(member -> member.getName().equals(name))) {
+            throw new SettingException(
+                    "NAME '" + name + "' is that of a member: choose another one, or remove that first");
         }
     }
 
@@ -185,13 +214,13 @@ public final class MemberCommand implements Runnable {
             @Mixin RequestOptions store,
             @Parameters(paramLabel = "ID", converter = HexId.Member.class, description = "The member, in hexadecimal.")
                     long memberId,
-            @Parameters(paramLabel = "URL", description = "The new peer URL.") String peerUrl) {
+            @Parameters(paramLabel = "URL", description = "The new peer URL.") String url) {
         return change(
                 store,
                 ClusterGrpc.getMemberUpdateMethod(),
                 MemberUpdateRequest.newBuilder()
                         .setID(memberId)
-                        .addPeerURLs(peerUrl)
+                        .addPeerURLs(peerUrl(url))
                         .build(),
                 MemberUpdateResponse::getMembersList);
     }

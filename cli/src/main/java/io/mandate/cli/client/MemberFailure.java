@@ -9,6 +9,9 @@ final class MemberFailure extends Exception {
 
     private static final String NO_LEADER = "etcdserver: no leader";
 
+    /** A refused change of members. It has the code of a lost connection. */
+    private static final String UNHEALTHY = "etcdserver: unhealthy cluster";
+
     private final Status status;
     private final boolean sent;
 
@@ -53,7 +56,8 @@ final class MemberFailure extends Exception {
      */
     boolean isAnswer() {
         return switch (status.getCode()) {
-            case UNAVAILABLE, DEADLINE_EXCEEDED -> false;
+            case UNAVAILABLE -> isUnhealthy();
+            case DEADLINE_EXCEEDED -> false;
             case CANCELLED -> true;
             default -> sent;
         };
@@ -63,10 +67,15 @@ final class MemberFailure extends Exception {
     boolean mayHaveHadEffect() {
         return sent
                 && !isNoLeader(status)
+                && !isUnhealthy()
                 && switch (status.getCode()) {
                     case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> true;
                     default -> false;
                 };
+    }
+
+    private boolean isUnhealthy() {
+        return UNHEALTHY.equals(status.getDescription());
     }
 
     boolean isRefusedConnection() {

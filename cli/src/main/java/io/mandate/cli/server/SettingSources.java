@@ -43,6 +43,9 @@ final class SettingSources implements IDefaultValueProvider {
             "MANDATE_CONFIG_FILE",
             "MANDATE_DEBUG");
 
+    /** Kubernetes gives every pod such variables for each service whose name begins with "mandate". */
+    private static final Pattern SERVICE_LINK = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT(_\\d+_.+)?)");
+
     private static final Pattern FLAG = Pattern.compile("--[a-z][a-z-]*[a-z]");
 
     private final Map<String, Setting> settings;
@@ -88,7 +91,10 @@ final class SettingSources implements IDefaultValueProvider {
                 String name = variable.substring(PREFIX.length())
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '-');
-                requireKnown(name, "environment variable " + variable, known);
+                if (!environment.containsKey("KUBERNETES_SERVICE_HOST")
+                        || !SERVICE_LINK.matcher(variable).matches()) {
+                    requireKnown(name, "environment variable " + variable, known);
+                }
                 settings.put(name, new Setting(value, "environment variable " + variable));
             }
         });

@@ -1,6 +1,7 @@
 package io.mandate.cli.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.cli.Main;
@@ -281,5 +282,13 @@ class SettingsTest {
                 .execute("server", "--listen-peer-urls", "@" + words);
         assertThat(exitCode).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("--listen-peer-urls", "@" + words).doesNotContain("from-a-file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PORT", "SERVICE_HOST", "PEERS_SERVICE_PORT_GRPC", "PORT_2379_TCP_ADDR"})
+    void theVariablesOfAServiceAreIgnoredInKubernetesOnly(String name) {
+        assertThatCode(() -> parse(Map.of("KUBERNETES_SERVICE_HOST", "10.0.0.1", "MANDATE_" + name, "1"), null))
+                .doesNotThrowAnyException();
+        assertThatThrownBy(() -> parse(Map.of("MANDATE_" + name, "1"), null)).isInstanceOf(SettingException.class);
     }
 }
