@@ -391,4 +391,14 @@ class ClientCommandsTest {
         assertUsage(mandate("member", "add", "n2", "http://127.0.0.1"), "URL: endpoint 'http://127.0.0.1'");
         assertThat(mandate("member", "list", "--json").out()).hasSize(1);
     }
+
+    @Test
+    void statusFailsIfTheEndpointsBelongToDifferentClusters() throws Exception {
+        try (OneNode other = OneNode.start(directory.resolve("other"))) {
+            Outcome status = mandate("status", "--endpoints", other.endpoint());
+
+            assertThat(status.exitCode()).isEqualTo(ExitCode.FAILED);
+            assertThat(status.err()).contains(endpoint, other.endpoint(), "different clusters");
+        }
+    }
 }

@@ -8,11 +8,13 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.mandate.cli.command.ExitCode;
 import io.mandate.cli.command.SettingException;
+import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Show each endpoint, and of a store with several groups each group: who leads, term, revision, "
                     + "size, errors.",
-            "Exit code 3 if an endpoint does not answer or has no leader."
+            "Exit code 3 if an endpoint does not answer, has no leader, or belongs to another cluster."
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
@@ -55,11 +57,15 @@ public final class StatusCommand implements Callable<Integer> {
             description = "The Raft group, in a store with several (default: all).")
     private @Nullable Integer onlyGroup;
 
+    /** An endpoint of each cluster that has answered, by the id of that. */
+    private final Map<Long, String> clusters = new LinkedHashMap<>();
+
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         List<List<String>> rows = new ArrayList<>();
         boolean allAble = true;
+        clusters.clear();
         try (StoreClient client = store.connect(onlyGroup)) {
             for (Map.Entry<String, ManagedChannel> endpoint : client.channels().entrySet()) {
                 allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows);
@@ -74,6 +80,11 @@ public final class StatusCommand implements Callable<Integer> {
                     several
                             ? rows
                             : rows.stream().map(StatusCommand::withoutGroup).toList());
+        }
+        if (clusters.size() > 1) {
+            throw new StoreException(String.join(" and ", clusters.values())
+                    + " belong to different clusters: check the endpoints,"
+                    + " and whether a node was started on an empty disk");
         }
         return allAble ? ExitCode.OK : ExitCode.FAILED;
     }
@@ -103,6 +114,7 @@ public final class StatusCommand implements Callable<Integer> {
                         .withDeadlineAfter(store.timeout.toNanos(), TimeUnit.NANOSECONDS)
                         .status(StatusRequest.getDefaultInstance());
                 groups = groups(answered.get());
+                clusters.putIfAbsent(status.getHeader().getClusterId(), endpoint);
                 if (store.json) {
                     Printer.json(out, json(endpoint, group, groups, status));
                 }
@@ -141,6 +153,9 @@ public final class StatusCommand implements Callable<Integer> {
     private static String role(StatusResponse status) {
         if (status.getLeader() == 0) {
             return "no leader";
+        }
+        if (status.getIsLearner()) {
+            return "learner";
         }
         return status.getLeader() == status.getHeader().getMemberId() ? "leader" : "follower";
     }

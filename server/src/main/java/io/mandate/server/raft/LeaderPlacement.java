@@ -68,7 +68,11 @@ final class LeaderPlacement {
                         : CompletableFuture.completedFuture(null);
         moved.whenComplete((done, failure) -> {
             if (failure != null) {
-                LOG.info("leader-not-placed group={} member={} cause=\"{}\"", group, target, failure.getMessage());
+                LOG.info(
+                        "leader-not-placed group={} member={} cause=\"{}\"",
+                        group,
+                        Long.toHexString(target),
+                        failure.getMessage());
             }
             driver.execute(() -> balance.ended(group, driver.loop().nanoTime()));
         });
