@@ -57,18 +57,18 @@ public final class StatusCommand implements Callable<Integer> {
             description = "The Raft group, in a store with several (default: all).")
     private @Nullable Integer onlyGroup;
 
-    /** An endpoint of each cluster that has answered, by the id of that. */
-    private final Map<Long, String> clusters = new LinkedHashMap<>();
+    
 
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         List<List<String>> rows = new ArrayList<>();
         boolean allAble = true;
-        clusters.clear();
+        // An endpoint of each cluster that has answered, by the id of that.
+Map<Long, String> clusters = new LinkedHashMap<>();
         try (StoreClient client = store.connect(onlyGroup)) {
             for (Map.Entry<String, ManagedChannel> endpoint : client.channels().entrySet()) {
-                allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows);
+                allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows, clusters);
             }
         }
         if (!store.json) {
@@ -98,7 +98,7 @@ public final class StatusCommand implements Callable<Integer> {
     /**
      * Requests the status of a member, of one group or of all; false if the member does not answer or has no leader.
      */
-    private boolean ask(String endpoint, ManagedChannel channel, PrintWriter out, List<List<String>> rows) {
+    private boolean ask(String endpoint, ManagedChannel channel, PrintWriter out, List<List<String>> rows, Map<Long, String> clusters) {
         int group = onlyGroup == null ? 0 : onlyGroup;
         boolean able = true;
         try {

@@ -17,7 +17,7 @@ final class MemberRules {
         boolean isStarted(long member);
 
         /** Whether the member has just answered the leader, or is the leader. */
-        boolean isConnected(long member);
+        boolean isRunning(long member);
 
         /** Whether a learner has nearly all of the log. */
         boolean isReady(long member);
@@ -96,7 +96,7 @@ final class MemberRules {
             if (started(next, health) < majority) {
                 throw notEnoughStarted(majority);
             }
-            if (health.isConnected(member.id()) && connected(next, health) < majority) {
+            if (health.isRunning(member.id()) && connected(next, health) < majority) {
                 throw unhealthy(majority);
             }
         }
@@ -162,7 +162,7 @@ final class MemberRules {
 
     private static int connected(Members members, Health health) {
         return (int) members.voters().stream()
-                .filter(member -> health.isConnected(member.id()))
+                .filter(member -> health.isRunning(member.id()))
                 .count();
     }
 

@@ -315,13 +315,13 @@ final class Membership implements ClusterMembers {
         }
 
         @Override
-        public boolean isConnected(long member) {
+        public boolean isRunning(long member) {
             return member == self || running.contains(member);
         }
 
         @Override
         public boolean isReady(long member) {
-            return isConnected(member) && groupZero().partOf(member) >= READY_PART;
+            return isRunning(member) && groupZero().partOf(member) >= READY_PART;
         }
     }
 

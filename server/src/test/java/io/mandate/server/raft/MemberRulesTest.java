@@ -69,13 +69,13 @@ class MemberRulesTest {
             }
 
             @Override
-            public boolean isConnected(long member) {
+            public boolean isRunning(long member) {
                 return !neverStarted.contains(member) && !absent.contains(member);
             }
 
             @Override
             public boolean isReady(long member) {
-                return isConnected(member);
+                return isRunning(member);
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.mandate.server.raft;
 
+import java.util.stream.IntStream;
 import static io.mandate.testkit.Eventually.eventually;
 import static java.util.Objects.requireNonNull;
 
@@ -77,12 +78,19 @@ final class TestCluster implements AutoCloseable {
                 null);
     }
 
-    TestCluster startAll() {
+    /** Returns when all follow one leader in each group: a member that has not heard of it yet may still depose it. */
+TestCluster startAll() {
         peers.keySet().forEach(id -> start(id, false));
+IntStream.range(0, groups).forEach(group -> eventually("all members to follow one leader of group " + group, () -> agreeOnLeader(group)));
         return this;
     }
 
-    /** Gives a new address to a member, or to a node that is none yet; returns its peer URL. */
+    private boolean agreeOnLeader(int group) {
+ReplicaStatus first = all(group).get(0).status();
+return first.hasLeader() && all(group).stream().map(RaftReplica::status).allMatch(status -> status.leaderId() == first.leaderId() && status.term() == first.term());
+}
+
+/** Gives a new address to a member, or to a node that is none yet; returns its peer URL. */
     String prepare(long id) {
         try {
             peers.put(id, new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one()));

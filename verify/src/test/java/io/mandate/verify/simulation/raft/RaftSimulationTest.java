@@ -46,27 +46,16 @@ class RaftSimulationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"OLDER_TERM_COMMITTED_BY_COUNTING"})
+    @EnumSource
     void eachMistakeBreaksItsGuarantee(PlantedRaftMistake mistake) {
-        assertBroken(mistake, SEEDS_PER_MISTAKE);
-    }
-
-    @Test
-    @Tag("long")
-    void entriesOfEarlierTermsMustNotBeCommittedByCounting() {
-        assertBroken(PlantedRaftMistake.OLDER_TERM_COMMITTED_BY_COUNTING, 20 * SEEDS_PER_MISTAKE);
-    }
-
-    private static void assertBroken(PlantedRaftMistake mistake, long seeds) {
+        
         MutatedSimulation simulation = mistake.simulation();
         String broken = "";
         long seed = 0;
         while (!broken.matches(mistake.violated)) {
             assertThat(seed)
                     .as("seeds that violate none of " + mistake.violated)
-                    .isLessThan(seeds);
+                    .isLessThan(SEEDS_PER_MISTAKE);
             broken = simulation.run(++seed).orElse("");
         }
         System.out.printf("%s: seed %,d violates %s%n", mistake, seed, broken);
