@@ -23,6 +23,7 @@
     <module>etcd-api</module>
     <module>keyspace</module>
     <module>raft</module>
+    <module>tls</module>
     <module>election</module>
     <module>testkit</module>
     <module>server</module>
@@ -59,6 +60,8 @@
     <micrometer.version>1.16.0</micrometer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <gson.version>2.13.2</gson.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <jose4j.version>0.9.7</jose4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.21</logback.version>
@@ -134,6 +137,7 @@
     <surefire.plugin.version>3.6.1</surefire.plugin.version>
     <enforcer.plugin.version>3.7.0</enforcer.plugin.version>
     <jacoco.plugin.version>0.8.15</jacoco.plugin.version>
+    <cyclonedx.plugin.version>2.9.3</cyclonedx.plugin.version>
     <assembly.plugin.version>3.7.1</assembly.plugin.version>
     <dependency.plugin.version>3.9.0</dependency.plugin.version>
     <jar.plugin.version>3.4.2</jar.plugin.version>
@@ -197,6 +201,16 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java-util</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>${jose4j.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

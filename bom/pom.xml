@@ -125,6 +125,11 @@
         <artifactId>mandate-raft</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-tls</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -1,4 +1,4 @@
-package io.mandate.store.kubernetes;
+package io.mandate.tls;
 
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
@@ -21,13 +21,14 @@ import java.util.regex.Pattern;
  * Private keys in PEM. The JVM reads PKCS #8 (RFC 5208) only, but the tools that set up clusters write PKCS #1 (RFC
  * 8017) or SEC 1 (RFC 5915).
  */
-final class PrivateKeys {
+public final class PrivateKeys {
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
 
     private PrivateKeys() {}
 
-    static PrivateKey parse(String pem) throws GeneralSecurityException {
+    /** The first private key in a text, which has no password. */
+    public static PrivateKey parse(String pem) throws GeneralSecurityException {
         Matcher block = PEM.matcher(pem);
         if (!block.find()) {
             throw new GeneralSecurityException("the text has no private key without a password, which begins with"
