@@ -2,7 +2,9 @@ package io.mandate.keyspace;
 
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.HistoryPage;
 import io.mandate.keyspace.api.KeyRange;
@@ -151,6 +153,21 @@ public final class Keyspace {
     /** The keys attached to a lease, in key order; empty if there is no such lease. */
     public List<Bytes> keysOf(long leaseId) {
         return state.keysOf(leaseId);
+    }
+
+    /** The users and roles; the same object until they change. */
+    public AuthState auth() {
+        return state.auth();
+    }
+
+    /** The oldest {@link AuthState#version} by which requests are still accepted. */
+    public long authFence() {
+        return state.authFence();
+    }
+
+    /** Whether the keyspace is from a backup, and must not serve before {@link Command.FinishRecovery}. */
+    public boolean isRecovering() {
+        return state.recovery() != null;
     }
 
     /** The active alarms, in the order of their members' ids. */

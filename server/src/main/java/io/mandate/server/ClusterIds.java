@@ -1,9 +1,7 @@
 package io.mandate.server;
 
+import io.mandate.server.files.Sha256;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 
 /**
@@ -14,7 +12,7 @@ final class ClusterIds {
     private ClusterIds() {}
 
     static long memberId(URI peerUrl, String clusterToken) {
-        return hash("member\0" + peerUrl + "\0" + clusterToken);
+        return Sha256.id("member\0" + peerUrl + "\0" + clusterToken);
     }
 
     static long clusterId(Collection<URI> peerUrls, String clusterToken) {
@@ -23,20 +21,6 @@ final class ClusterIds {
                 .map(URI::toString)
                 .sorted()
                 .forEach(url -> text.append('\0').append(url));
-        return hash(text.toString());
-    }
-
-    private static long hash(String text) {
-        byte[] digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError("every Java platform has SHA-256", impossible);
-        }
-        long id = 0;
-        for (int i = 0; i < Long.BYTES; i++) {
-            id = (id << 8) | (digest[i] & 0xff);
-        }
-        return id == 0 ? 1 : id;
+        return Sha256.id(text.toString());
     }
 }

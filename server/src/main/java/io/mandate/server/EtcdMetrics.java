@@ -18,12 +18,16 @@ import java.util.stream.Collectors;
  * {@code docs/etcd-compatibility.md} lists those that are missing, with the reasons; a test compares both with an etcd.
  */
 final class EtcdMetrics {
-    private final TextMetrics metrics = new TextMetrics();
+    private final TextMetrics metrics;
 
-    private EtcdMetrics() {}
+    private EtcdMetrics(TextMetrics metrics) {
+        this.metrics = metrics;
+    }
 
-    static TextMetrics of(RaftHost host, List<EtcdApi.Group> groups, EtcdApi api) {
-        EtcdMetrics etcd = new EtcdMetrics();
+    static void addTo(TextMetrics metrics, RaftHost host, List<EtcdApi.Group> groups, EtcdApi api) {
+        EtcdMetrics etcd = new EtcdMetrics(metrics);
+        metrics.counter("mandate_audit_dropped_total", "Lines that the audit log could not take.", Labels.NONE, () ->
+                (double) api.auditLinesDropped());
         etcd.addServer(host);
         for (RaftReplica replica : host.replicas()) {
             int number = replica.group();
@@ -34,10 +38,11 @@ final class EtcdMetrics {
             etcd.addLeases(replica, groups.get(number), labels);
         }
         ProcessMetrics.addTo(etcd.metrics);
-        return etcd.metrics;
     }
 
     private void addServer(RaftHost host) {
+        metrics.gauge("etcd_debugging_auth_revision", "The revision of users and roles.", Labels.NONE, () ->
+                (double) host.replicas().get(0).keyspace().auth().revision());
         String version = EtcdApiOptions.ETCD_VERSION;
         metrics.gauge(
                 "etcd_server_version",

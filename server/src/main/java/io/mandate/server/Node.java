@@ -3,32 +3,32 @@ package io.mandate.server;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
+import io.mandate.server.backup.Restore;
+import io.mandate.server.backup.ScheduledBackups;
 import io.mandate.server.etcd.EtcdApi;
 import io.mandate.server.etcd.InProcessServer;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.http.ClientPort;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
+import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.RaftHost;
 import io.mandate.server.raft.RaftReplica;
-import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.tls.PortTls;
 import io.mandate.server.watch.WatchHub;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.net.URI;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,26 +65,24 @@ public final class Node implements AutoCloseable {
     private Node(NodeOptions options, OpenParts parts) throws IOException {
         this.options = options;
         this.parts = parts;
-        RaftHost host = parts.add(new RaftHost(replicaOptions(options)));
+        TextMetrics etcdMetrics = new TextMetrics();
+        Refusals refusals = new Refusals(etcdMetrics);
+        NodeTls tls = new NodeTls(options, parts, etcdMetrics);
+        List<ClientPort.Address> addresses = tls.openForClients();
+        RaftHost host = openHost(tls.openForPeers());
         List<EtcdApi.Group> groups = host.replicas().stream().map(this::group).toList();
-        this.scheduler = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "node-housekeeping");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.scheduler =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-housekeeping", true));
         parts.add(scheduler::shutdownNow);
-        EtcdApi api = parts.add(new EtcdApi(groups, host.members(), options.raft(), options.api(), scheduler));
+        EtcdApi api = parts.add(new EtcdApi(
+                groups, host.members(), options.raft(), options.api(), options.auth(), refusals, scheduler));
         NodeMetrics metrics = parts.add(new NodeMetrics(host));
-        TextMetrics etcdMetrics = EtcdMetrics.of(host, groups, api);
+        EtcdMetrics.addTo(etcdMetrics, host, groups, api);
         host.failure().thenAccept(failure::complete);
         host.removal().thenAccept(removal::complete);
-        SharedEventLoop watchLoop = parts.add(SharedEventLoop.start("watch-hub"));
-        SharedEventLoop leaseLoop = parts.add(SharedEventLoop.start("lease-keeper"));
-        for (EtcdApi.Group group : groups) {
-            Stream.of(group.hub().failure(), group.keeper().failure())
-                    .forEach(part -> part.thenAccept(failure::complete));
-            parts.add(group.hub()).start(watchLoop);
-            parts.add(group.keeper()).start(leaseLoop);
+        startWorkers(groups);
+        if (options.backups() != null) {
+            ready.thenRun(parts.add(new ScheduledBackups(options.backups(), host.replicas(), etcdMetrics))::start);
         }
         host.start();
         ClientPort.Content content = new ClientPort.Content(
@@ -94,8 +92,9 @@ public final class Node implements AutoCloseable {
                 etcdMetrics,
                 api.messageBytesMax(),
                 EtcdApiOptions.ETCD_VERSION,
-                version());
-        List<SocketAddress> addresses = addresses(options.listenClientUrls());
+                version(),
+                options.corsOrigins(),
+                refusals);
         parts.add(
                 Runtime.getRuntime().availableProcessors() <= SHARED_LOOP_PROCESSORS_MAX
                         ? ClientPort.start(addresses, content, host.loop())
@@ -143,35 +142,28 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private static ReplicaOptions replicaOptions(NodeOptions options) {
-        Map<Long, InetSocketAddress> peers = new HashMap<>();
-        options.initialCluster()
-                .values()
-                .forEach(url -> peers.put(
-                        ClusterIds.memberId(url, options.clusterToken()),
-                        InetSocketAddress.createUnresolved(url.getHost(), url.getPort())));
-        return new ReplicaOptions(
-                options.name() + " of cluster " + options.clusterToken(),
-                ClusterIds.clusterId(options.initialCluster().values(), options.clusterToken()),
-                ClusterIds.memberId(ownPeerUrl(options), options.clusterToken()),
-                peers,
-                new InetSocketAddress(
-                        options.listenPeerUrl().getHost(),
-                        options.listenPeerUrl().getPort()),
-                options.dataDirectory(),
-                options.joinExisting(),
-                options.raft(),
-                null);
+    private RaftHost openHost(@Nullable PortTls tls) throws IOException {
+        if (options.forceNewCluster()) {
+            Restore.forceNewCluster(options.cluster()
+                    .alone()
+                    .stopped(options.dataDirectory(), options.raft().groups()));
+        }
+        RaftHost host = parts.add(new RaftHost(options.cluster().running(options, tls)));
+        if (!options.forceNewCluster()) {
+            Restore.startedUnforced(options.dataDirectory());
+        }
+        return host;
     }
 
-    private static URI ownPeerUrl(NodeOptions options) {
-        return Objects.requireNonNull(options.initialCluster().get(options.name()));
-    }
-
-    private static List<SocketAddress> addresses(List<URI> urls) {
-        return urls.stream()
-                .<SocketAddress>map(url -> new InetSocketAddress(url.getHost(), url.getPort()))
-                .toList();
+    private void startWorkers(List<EtcdApi.Group> groups) {
+        SharedEventLoop watchLoop = parts.add(SharedEventLoop.start("watch-hub"));
+        SharedEventLoop leaseLoop = parts.add(SharedEventLoop.start("lease-keeper"));
+        for (EtcdApi.Group group : groups) {
+            Stream.of(group.hub().failure(), group.keeper().failure())
+                    .forEach(part -> part.thenAccept(failure::complete));
+            parts.add(group.hub()).start(watchLoop);
+            parts.add(group.keeper()).start(leaseLoop);
+        }
     }
 
     private static String version() {
@@ -190,20 +182,36 @@ public final class Node implements AutoCloseable {
         Member self = new Member(
                 replica.status().memberId(),
                 options.name(),
-                List.of(ownPeerUrl(options).toString()),
+                List.of(options.cluster().ownUrl().toString()),
                 options.advertiseClientUrls().stream().map(URI::toString).toList());
-        replica.propose(Request.of(new Command.PublishMember(self))).whenComplete((outcome, failure) -> {
-            if (failure == null) {
-                published.complete(null);
-                return;
-            }
-            LOG.info("not-ready-yet group={} cause=\"{}\"", replica.group(), failure.getMessage());
-            try {
-                scheduler.schedule(() -> publish(replica, published), PUBLISH_RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException closed) {
-                LOG.debug("publish-stopped group={} cause=\"the node is closed\"", replica.group());
-            }
-        });
+        replica.propose(Request.of(new Command.PublishMember(self)))
+                .thenCompose(outcome -> finishRecovery(replica))
+                .whenComplete((outcome, failure) -> {
+                    if (failure == null) {
+                        published.complete(null);
+                        return;
+                    }
+                    LOG.info("not-ready-yet group={} cause=\"{}\"", replica.group(), failure.getMessage());
+                    try {
+                        scheduler.schedule(
+                                () -> publish(replica, published), PUBLISH_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    } catch (RejectedExecutionException closed) {
+                        LOG.debug("publish-stopped group={} cause=\"the node is closed\"", replica.group());
+                    }
+                });
+    }
+
+    /** Of the proposals of all restored members, the first takes effect. */
+    private static CompletableFuture<Void> finishRecovery(RaftReplica replica) {
+        if (!replica.keyspace().isRecovering()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        return replica.propose(Request.of(new Command.FinishRecovery(nowMicros)))
+                .thenCompose(outcome -> {
+                    LOG.info("recovered group={} revision={}", replica.group(), outcome.revision());
+                    return replica.readBarrier();
+                });
     }
 
     /** Completes when every group has a leader and this node serves it. */

@@ -1,12 +1,17 @@
 package io.mandate.server;
 
+import io.mandate.server.auth.AuthOptions;
+import io.mandate.server.backup.BackupSchedule;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.tls.TlsOptions;
 import io.mandate.server.watch.WatchLimits;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of a node: its place in the cluster, and for each of its parts the settings that this part takes.
@@ -20,6 +25,12 @@ import java.util.Map;
  *     the member with its peer URL, instead of bootstrapping a new cluster
  * @param clusterToken distinguishes clusters with the same addresses
  * @param watches the limits of all watches of the node, of which each group has an equal share
+ * @param clientTls for the listen client URLs with https; null for none
+ * @param peerTls if the peer URLs have https; otherwise null
+ * @param auth tokens, passwords and the audit log
+ * @param corsOrigins those whose pages may call the JSON gateway, or "*" for all
+ * @param backups null if the node saves none by itself
+ * @param forceNewCluster whether the node becomes the only member of a new cluster, with the data that it has
  */
 public record NodeOptions(
         String name,
@@ -33,21 +44,20 @@ public record NodeOptions(
         RaftSettings raft,
         EtcdApiOptions api,
         WatchLimits watches,
-        AutoCompaction autoCompaction) {
-
+        AutoCompaction autoCompaction,
+        @Nullable TlsOptions clientTls,
+        @Nullable TlsOptions peerTls,
+        AuthOptions auth,
+        Set<String> corsOrigins,
+        @Nullable BackupSchedule backups,
+        boolean forceNewCluster) {
     public NodeOptions {
+        corsOrigins = Set.copyOf(corsOrigins);
         listenClientUrls = List.copyOf(listenClientUrls);
         advertiseClientUrls = List.copyOf(advertiseClientUrls);
         initialCluster = Map.copyOf(initialCluster);
         requireDirectory(dataDirectory);
-        if (!initialCluster.containsKey(name)) {
-            throw new IllegalArgumentException("node name '" + name + "' is not in the initial cluster "
-                    + initialCluster.keySet() + ": name and initial cluster must agree");
-        }
-        if (initialCluster.values().stream().distinct().count() < initialCluster.size()) {
-            throw new IllegalArgumentException(
-                    "two nodes of the initial cluster have the same peer URL: " + initialCluster);
-        }
+        URI ownPeerUrl = new InitialCluster(name, initialCluster, clusterToken).ownUrl();
         listenClientUrls.forEach(url -> requireAddress("listen client URL", url));
         advertiseClientUrls.forEach(url -> requireAddress("advertised client URL", url));
         requireAddress("listen peer URL", listenPeerUrl);
@@ -58,10 +68,41 @@ public record NodeOptions(
         if (listenClientUrls.isEmpty()) {
             throw new IllegalArgumentException("no listen client URL: clients could not reach the node");
         }
+        requireTlsIfEncrypted(listenClientUrls, clientTls, "--");
+        requireTlsIfEncrypted(List.of(listenPeerUrl), peerTls, "--peer-");
+        if (isEncrypted(ownPeerUrl) != isEncrypted(listenPeerUrl)) {
+            throw new IllegalArgumentException("the peer URLs " + initialCluster.values() + " and the listen peer URL "
+                    + listenPeerUrl + " must all have https, or none of them");
+        }
+        if (peerTls != null && peerTls.certificate() != null && peerTls.trust() == null) {
+            throw new IllegalArgumentException(
+                    "--peer-cert-file needs --peer-trusted-ca-file: members check each other");
+        }
+    }
+
+    InitialCluster cluster() {
+        return new InitialCluster(name, initialCluster, clusterToken);
+    }
+
+    static boolean isEncrypted(URI url) {
+        return "https".equals(url.getScheme());
+    }
+
+    /** etcd only warns of certificates that no URL uses, and then serves everybody in plain text. */
+    private static void requireTlsIfEncrypted(List<URI> urls, @Nullable TlsOptions tls, String prefix) {
+        boolean encrypted = urls.stream().anyMatch(NodeOptions::isEncrypted);
+        if (encrypted && tls == null) {
+            throw new IllegalArgumentException("listening on " + urls + " needs " + prefix + "cert-file and " + prefix
+                    + "key-file, or " + prefix + "auto-tls");
+        }
+        if (!encrypted && tls != null) {
+            throw new IllegalArgumentException("listening on " + urls + " would not use " + prefix + "cert-file or "
+                    + prefix + "auto-tls: write https://");
+        }
     }
 
     /** The JVM treats the empty path as the working directory; it is more likely an unset variable. */
-    private static void requireDirectory(Path dataDirectory) {
+    public static void requireDirectory(Path dataDirectory) {
         if (dataDirectory.toString().isBlank()) {
             throw new IllegalArgumentException("data directory (--data-dir, MANDATE_DATA_DIR or data-dir) '"
                     + dataDirectory + "' is empty: name a directory that belongs to this node alone; if it comes from a"
@@ -70,7 +111,10 @@ public record NodeOptions(
     }
 
     private static void requireAddress(String name, URI url) {
-        if (!"http".equals(url.getScheme()) || url.getHost() == null || url.getPort() < 1 || url.getPort() > 65_535) {
+        if (!("http".equals(url.getScheme()) || isEncrypted(url))
+                || url.getHost() == null
+                || url.getPort() < 1
+                || url.getPort() > 65_535) {
             throw new IllegalArgumentException(
                     name + " " + url + " is not of the form http://host:port with a port between 1 and 65535");
         }
@@ -95,6 +139,12 @@ public record NodeOptions(
         private EtcdApiOptions api = EtcdApiOptions.DEFAULT;
         private WatchLimits watches = WatchLimits.DEFAULT;
         private AutoCompaction autoCompaction = AutoCompaction.OFF;
+        private @Nullable TlsOptions clientTls;
+        private @Nullable TlsOptions peerTls;
+        private AuthOptions auth = AuthOptions.DEFAULT;
+        private Set<String> corsOrigins = Set.of("*");
+        private @Nullable BackupSchedule backups;
+        private boolean forceNewCluster;
 
         private Builder(String name, Path dataDirectory) {
             this.name = name;
@@ -153,6 +203,36 @@ public record NodeOptions(
             return this;
         }
 
+        public Builder clientTls(@Nullable TlsOptions clientTls) {
+            this.clientTls = clientTls;
+            return this;
+        }
+
+        public Builder peerTls(@Nullable TlsOptions peerTls) {
+            this.peerTls = peerTls;
+            return this;
+        }
+
+        public Builder auth(AuthOptions auth) {
+            this.auth = auth;
+            return this;
+        }
+
+        public Builder corsOrigins(Set<String> corsOrigins) {
+            this.corsOrigins = corsOrigins;
+            return this;
+        }
+
+        public Builder backups(@Nullable BackupSchedule backups) {
+            this.backups = backups;
+            return this;
+        }
+
+        public Builder forceNewCluster(boolean forceNewCluster) {
+            this.forceNewCluster = forceNewCluster;
+            return this;
+        }
+
         /**
          * Builds the options.
          *
@@ -171,7 +251,13 @@ public record NodeOptions(
                     raft,
                     api,
                     watches,
-                    autoCompaction);
+                    autoCompaction,
+                    clientTls,
+                    peerTls,
+                    auth,
+                    corsOrigins,
+                    backups,
+                    forceNewCluster);
         }
     }
 }

@@ -12,7 +12,12 @@ public sealed interface Command
                 Command.LeaseRevoke,
                 Command.LeaseExpire,
                 Command.SetAlarm,
-                Command.PublishMember {
+                Command.PublishMember,
+                AuthChange,
+                Command.AuthFence,
+                Command.Login,
+                Recovery,
+                Command.FinishRecovery {
 
     <R> R accept(Handler<R> handler);
 
@@ -35,6 +40,16 @@ public sealed interface Command
         R setAlarm(SetAlarm setAlarm);
 
         R publishMember(PublishMember publishMember);
+
+        R authChange(AuthChange change);
+
+        R authFence(AuthFence fence);
+
+        R login(Login login);
+
+        R beginRecovery(Recovery recovery);
+
+        R finishRecovery(FinishRecovery finish);
     }
 
     /** Removes the versions that were superseded at or before {@code revision}. */
@@ -104,6 +119,40 @@ public sealed interface Command
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.publishMember(this);
+        }
+    }
+
+    /** Refuses, from now on, the requests that were checked against an older {@link AuthState#version}. */
+    record AuthFence(long authVersion) implements Command {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.authFence(this);
+        }
+    }
+
+    /**
+     * Tells all nodes of a token. It changes nothing in the keyspace.
+     *
+     * @param authVersion that in which the password was checked
+     * @param tokenHash the log must not contain the token itself
+     * @param issuedMillis since 1970
+     */
+    record Login(String user, long authVersion, Bytes tokenHash, long issuedMillis) implements Command {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.login(this);
+        }
+    }
+
+    /**
+     * Carries out the {@link Recovery} that waits, if one does.
+     *
+     * @param nowMicros the proposer's time since 1970
+     */
+    record FinishRecovery(long nowMicros) implements Command {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.finishRecovery(this);
         }
     }
 }

@@ -27,7 +27,24 @@ public sealed interface Outcome {
              */
             REQUEST_FORGOTTEN,
             /** An expiry that was proposed in another term. */
-            STALE_TERM
+            STALE_TERM,
+            /** Users or roles have changed since the request's permissions were checked. */
+            STALE_AUTH,
+            NO_ROOT_USER,
+            NO_ROOT_ROLE,
+            USER_NAME_EMPTY,
+            USER_EXISTS,
+            USER_NOT_FOUND,
+            ROLE_NAME_EMPTY,
+            ROLE_EXISTS,
+            ROLE_NOT_FOUND,
+            ROLE_NOT_GRANTED,
+            PERMISSION_NOT_GIVEN,
+            PERMISSION_NOT_GRANTED,
+            /** A change that would shut root out, or a permission for no key. */
+            INVALID_AUTH_CHANGE,
+            /** One of the limits in {@link AuthState}. */
+            AUTH_LIMIT
         }
     }
 
@@ -71,4 +88,7 @@ public sealed interface Outcome {
 
     /** The outcome of a lease grant. */
     record Granted(long revision, long leaseId, long ttlMillis) implements Outcome {}
+
+    /** The outcome of a login, from which each node learns of the token. */
+    record LoggedIn(long revision, Command.Login login) implements Outcome {}
 }

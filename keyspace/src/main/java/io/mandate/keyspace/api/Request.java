@@ -2,8 +2,20 @@ package io.mandate.keyspace.api;
 
 import org.jspecify.annotations.Nullable;
 
-/** A command, and optionally an id with which it is applied once however often it is sent (S3). */
-public record Request(Command command, @Nullable RequestId id) {
+/**
+ * A command, and optionally an id with which it is applied once however often it is sent (S3).
+ *
+ * @param authVersion the {@link AuthState#version} by which the caller may do this; the request is refused if that is
+ *     out of date when it is applied (A1)
+ */
+public record Request(Command command, @Nullable RequestId id, long authVersion) {
+    /** The version of a node's own requests, which need no permission. */
+    public static final long UNCHECKED = 0;
+
+    /** A request that needs no permission. */
+    public Request(Command command, @Nullable RequestId id) {
+        this(command, id, UNCHECKED);
+    }
 
     /** A request without an id, which is applied as often as it is sent. */
     public static Request of(Command command) {
@@ -17,8 +29,14 @@ public record Request(Command command, @Nullable RequestId id) {
      *     late retry can be applied a second time
      * @param sequence from 1, higher for each further request; the answers of the
      *     {@link KeyspaceLimits#answersPerSessionMax} highest numbers are kept
+     * @param owner a hash of the user's name, or 0: a user never gets the answer that was kept for another one
      */
-    public record RequestId(long sessionId, long sequence) {
+    public record RequestId(long sessionId, long sequence, long owner) {
+        /** An id without an owner. */
+        public RequestId(long sessionId, long sequence) {
+            this(sessionId, sequence, 0);
+        }
+
         public RequestId {
             if (sequence < 1) {
                 throw new IllegalArgumentException("request sequence " + sequence + " is below 1");

@@ -18,6 +18,7 @@ public final class OutcomeCodec {
     private static final int DECIDED = 6;
     private static final int DONE = 7;
     private static final int GRANTED = 8;
+    private static final int LOGGED_IN = 9;
 
     private static final Outcome.Refused.Reason[] REASONS = Outcome.Refused.Reason.values();
 
@@ -77,6 +78,9 @@ public final class OutcomeCodec {
             start(sink, GRANTED, outcome);
             sink.number(granted.leaseId());
             sink.number(granted.ttlMillis());
+        } else if (outcome instanceof Outcome.LoggedIn loggedIn) {
+            start(sink, LOGGED_IN, outcome);
+            AuthCodec.login(loggedIn.login(), sink);
         } else {
             throw new AssertionError("no encoding for " + outcome.getClass());
         }
@@ -95,6 +99,7 @@ public final class OutcomeCodec {
                 in.nested(inner -> new Outcome.Decided(revision, inner.flag(), inner.list(OutcomeCodec::read)));
             case DONE -> new Outcome.Done(revision);
             case GRANTED -> new Outcome.Granted(revision, in.number(), in.number());
+            case LOGGED_IN -> new Outcome.LoggedIn(revision, AuthCodec.login(in));
             default -> throw in.malformed("no outcome has tag " + tag);
         };
     }

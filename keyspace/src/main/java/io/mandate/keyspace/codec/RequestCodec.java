@@ -1,12 +1,14 @@
 package io.mandate.keyspace.codec;
 
 import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Compare;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Member;
+import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import java.nio.ByteBuffer;
@@ -31,6 +33,17 @@ public final class RequestCodec {
     private static final int LEASE_EXPIRE = 8;
     private static final int SET_ALARM = 9;
     private static final int PUBLISH_MEMBER = 10;
+    private static final int AUTH_CHANGE = 11;
+    private static final int AUTH_FENCE = 12;
+    private static final int LOGIN = 13;
+    private static final int BEGIN_RECOVERY = 14;
+    private static final int FINISH_RECOVERY = 15;
+
+    /** Added to the tag of a request whose permissions were checked. */
+    private static final int CHECKED = 0x40;
+
+    /** Added to the tag of a request whose id has an owner. */
+    private static final int WITH_OWNER = 0x20;
 
     /** Added to the tag of a request that has an id. */
     private static final int WITH_ID = 0x80;
@@ -74,17 +87,30 @@ public final class RequestCodec {
             if (sequence < 1) {
                 throw in.malformed("sequence " + sequence);
             }
-            id = new Request.RequestId(sessionId, sequence);
+            id = new Request.RequestId(sessionId, sequence, (tag & WITH_OWNER) == 0 ? 0 : in.number());
+            tag &= ~(WITH_ID | WITH_OWNER);
         }
-        return new Request(command(tag & ~WITH_ID, in), id);
+        long authVersion = (tag & CHECKED) == 0 ? Request.UNCHECKED : in.number();
+        return new Request(command(tag & ~CHECKED, in), id, authVersion);
     }
 
     private static void write(Request request, Sink sink) {
         Request.RequestId id = request.id();
-        sink.octet(request.command().accept(COMMAND_TAG) | (id == null ? 0 : WITH_ID));
+        long owner = id == null ? 0 : id.owner();
+        boolean checked = request.authVersion() != Request.UNCHECKED;
+        sink.octet(request.command().accept(COMMAND_TAG)
+                | (id == null ? 0 : WITH_ID)
+                | (owner == 0 ? 0 : WITH_OWNER)
+                | (checked ? CHECKED : 0));
         if (id != null) {
             sink.number(id.sessionId());
             sink.number(id.sequence());
+        }
+        if (owner != 0) {
+            sink.number(owner);
+        }
+        if (checked) {
+            sink.number(request.authVersion());
         }
         request.command().accept(new CommandWriter(sink));
     }
@@ -101,6 +127,11 @@ public final class RequestCodec {
                 new Command.LeaseExpire(in.number(), in.list(each -> new Command.Expiry(each.number(), each.number())));
             case SET_ALARM -> new Command.SetAlarm(alarm(in), in.flag());
             case PUBLISH_MEMBER -> new Command.PublishMember(member(in));
+            case AUTH_CHANGE -> AuthCodec.change(in);
+            case AUTH_FENCE -> new Command.AuthFence(in.number());
+            case LOGIN -> AuthCodec.login(in);
+            case BEGIN_RECOVERY -> recovery(in);
+            case FINISH_RECOVERY -> new Command.FinishRecovery(in.number());
             default -> throw in.malformed("no command has tag " + tag);
         };
     }
@@ -191,12 +222,12 @@ public final class RequestCodec {
         return new Compare(keys(in), in.choice(TARGETS), in.choice(RELATIONS), in.number(), in.bytes());
     }
 
-    private static void keys(KeyRange keys, Sink sink) {
+    static void keys(KeyRange keys, Sink sink) {
         sink.bytes(keys.key());
         sink.bytes(keys.end());
     }
 
-    private static KeyRange keys(Source in) {
+    static KeyRange keys(Source in) {
         return new KeyRange(in.bytes(), in.bytes());
     }
 
@@ -207,6 +238,20 @@ public final class RequestCodec {
 
     public static Alarm alarm(Source in) {
         return new Alarm(in.number(), in.choice(ALARMS));
+    }
+
+    public static void recovery(Recovery recovery, Sink sink) {
+        sink.number(recovery.bump());
+        sink.flag(recovery.markCompacted());
+        sink.flag(recovery.keepLeases());
+    }
+
+    public static Recovery recovery(Source in) {
+        try {
+            return new Recovery(in.number(), in.flag(), in.flag());
+        } catch (IllegalArgumentException wrong) {
+            throw in.malformed(String.valueOf(wrong.getMessage()));
+        }
     }
 
     public static void member(Member member, Sink sink) {
@@ -267,6 +312,31 @@ public final class RequestCodec {
         @Override
         public Integer publishMember(Command.PublishMember publishMember) {
             return PUBLISH_MEMBER;
+        }
+
+        @Override
+        public Integer authChange(AuthChange change) {
+            return AUTH_CHANGE;
+        }
+
+        @Override
+        public Integer authFence(Command.AuthFence fence) {
+            return AUTH_FENCE;
+        }
+
+        @Override
+        public Integer login(Command.Login login) {
+            return LOGIN;
+        }
+
+        @Override
+        public Integer beginRecovery(Recovery recovery) {
+            return BEGIN_RECOVERY;
+        }
+
+        @Override
+        public Integer finishRecovery(Command.FinishRecovery finish) {
+            return FINISH_RECOVERY;
         }
     };
 
@@ -362,6 +432,36 @@ public final class RequestCodec {
         @Override
         public Boolean publishMember(Command.PublishMember publishMember) {
             member(publishMember.member(), sink);
+            return true;
+        }
+
+        @Override
+        public Boolean authChange(AuthChange change) {
+            AuthCodec.change(change, sink);
+            return true;
+        }
+
+        @Override
+        public Boolean authFence(Command.AuthFence fence) {
+            sink.number(fence.authVersion());
+            return true;
+        }
+
+        @Override
+        public Boolean login(Command.Login login) {
+            AuthCodec.login(login, sink);
+            return true;
+        }
+
+        @Override
+        public Boolean beginRecovery(Recovery recovery) {
+            recovery(recovery, sink);
+            return true;
+        }
+
+        @Override
+        public Boolean finishRecovery(Command.FinishRecovery finish) {
+            sink.number(finish.nowMicros());
             return true;
         }
     }

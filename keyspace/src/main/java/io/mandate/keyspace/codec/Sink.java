@@ -31,6 +31,10 @@ public abstract class Sink {
         bytes(bytes.sharedArray());
     }
 
+    final void flag(boolean flag) {
+        octet(flag ? 1 : 0);
+    }
+
     final void text(String text) {
         bytes(Bytes.utf8(text));
     }

@@ -24,6 +24,7 @@ public final class ClientSession extends LongTable.Entry {
 
         public final long sessionId;
         public final long sequence;
+        public final long owner;
         public final long stamp;
         public final Outcome outcome;
         final long sizeBytes;
@@ -34,7 +35,8 @@ public final class ClientSession extends LongTable.Entry {
         @Nullable
         Answer after;
 
-        public Answer(long sessionId, long sequence, long stamp, Outcome outcome) {
+        public Answer(long sessionId, long sequence, long stamp, Outcome outcome, long owner) {
+            this.owner = owner;
             this.sessionId = sessionId;
             this.sequence = sequence;
             this.stamp = stamp;

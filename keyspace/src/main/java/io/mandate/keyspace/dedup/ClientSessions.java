@@ -35,18 +35,18 @@ public final class ClientSessions {
     public Outcome firstOutcome(Request.RequestId id) {
         ClientSession session = table.get(id.sessionId());
         Answer answer = session == null ? null : session.find(id.sequence());
-        return answer == null ? null : answer.outcome;
+        return answer == null || answer.owner != id.owner() ? null : answer.outcome;
     }
 
-    /** Whether a request without a kept answer may have been applied before. */
+    /** Whether a request without a kept answer, or with that of another owner, may have been applied before. */
     public boolean isForgotten(Request.RequestId id) {
         ClientSession session = table.get(id.sessionId());
-        return session != null && id.sequence() <= session.forgottenSequence();
+        return session != null && (id.sequence() <= session.forgottenSequence() || session.find(id.sequence()) != null);
     }
 
     public void remember(Request.RequestId id, Outcome outcome) {
         stamps++;
-        restore(new Answer(id.sessionId(), id.sequence(), stamps, outcome));
+        restore(new Answer(id.sessionId(), id.sequence(), stamps, outcome, id.owner()));
         ClientSession session = forChange(id.sessionId());
         if (session.count() > limits.answersPerSessionMax()) {
             forget(session, session.at(0));

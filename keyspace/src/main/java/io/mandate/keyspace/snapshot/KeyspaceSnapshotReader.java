@@ -3,6 +3,7 @@ package io.mandate.keyspace.snapshot;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.MalformedDataException;
+import io.mandate.keyspace.codec.AuthCodec;
 import io.mandate.keyspace.codec.OutcomeCodec;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.codec.Sink;
@@ -146,7 +147,10 @@ public final class KeyspaceSnapshotReader {
             case SnapshotFormat.LEASE -> state.addLease(in.number(), in.number(), in.number());
             case SnapshotFormat.SESSION -> state.addSession(in.number(), in.number());
             case SnapshotFormat.ANSWER ->
-                state.addAnswer(new ClientSession.Answer(in.number(), in.number(), in.number(), OutcomeCodec.read(in)));
+                state.addAnswer(new ClientSession.Answer(
+                        in.number(), in.number(), in.number(), OutcomeCodec.read(in), in.isAtEnd() ? 0 : in.number()));
+            case SnapshotFormat.AUTH -> state.auth(AuthCodec.state(in), in.number());
+            case SnapshotFormat.RECOVERY -> state.recovery(RequestCodec.recovery(in));
             case SnapshotFormat.BASE -> state.addVersion(version(in), false);
             case SnapshotFormat.CHANGE -> state.addVersion(version(in), true);
             case SnapshotFormat.END -> end(in.number());

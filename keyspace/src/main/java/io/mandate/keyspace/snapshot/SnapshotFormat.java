@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * frame    := length of payload (int) CRC-32C of frame number and payload (int) payload
  * payloads, joined := record*; a record may span frames
  * record   := length of type and content (int) type (byte) content
- * order    := HEADER MEMBER* ALARM* LEASE* (SESSION ANSWER*)* BASE* CHANGE* END
+ * order    := HEADER MEMBER* ALARM* AUTH? RECOVERY? LEASE* (SESSION ANSWER*)* BASE* CHANGE* END
  * </pre>
  *
  * BASE records are the keys that were last changed before the compacted revision and existed at it. CHANGE records are
@@ -44,6 +44,8 @@ final class SnapshotFormat {
     static final int BASE = 7;
     static final int CHANGE = 8;
     static final int END = 9;
+    static final int AUTH = 10;
+    static final int RECOVERY = 11;
 
     private SnapshotFormat() {}
 

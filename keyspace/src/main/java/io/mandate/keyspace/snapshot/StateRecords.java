@@ -1,7 +1,9 @@
 package io.mandate.keyspace.snapshot;
 
 import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Member;
+import io.mandate.keyspace.codec.AuthCodec;
 import io.mandate.keyspace.codec.OutcomeCodec;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.codec.Sink;
@@ -32,6 +34,7 @@ final class StateRecords {
             started = true;
             header(captured.header(), sink);
             membersAndAlarms(sink);
+            authAndRecovery(sink);
             return true;
         }
         if (leasePart < captured.leases().parts()) {
@@ -67,6 +70,19 @@ final class StateRecords {
         }
     }
 
+    private void authAndRecovery(RecordSink sink) {
+        if (!captured.auth().equals(AuthState.INITIAL) || captured.authFence() != 0) {
+            Sink record = sink.start(SnapshotFormat.AUTH);
+            AuthCodec.state(captured.auth(), record);
+            record.number(captured.authFence());
+            sink.end();
+        }
+        if (captured.recovery() != null) {
+            RequestCodec.recovery(captured.recovery(), sink.start(SnapshotFormat.RECOVERY));
+            sink.end();
+        }
+    }
+
     private static void lease(LeaseEntry lease, RecordSink sink) {
         Sink record = sink.start(SnapshotFormat.LEASE);
         record.number(lease.id());
@@ -87,6 +103,9 @@ final class StateRecords {
             each.number(answer.sequence);
             each.number(answer.stamp);
             OutcomeCodec.write(answer.outcome, each);
+            if (answer.owner != 0) {
+                each.number(answer.owner);
+            }
             sink.end();
         }
     }

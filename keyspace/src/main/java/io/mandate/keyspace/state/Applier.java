@@ -2,11 +2,14 @@ package io.mandate.keyspace.state;
 
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
+import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RequestRules;
 import io.mandate.keyspace.api.TxnOperation;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes commands. Used by the writer only. */
 public final class Applier implements Command.Handler<Applied> {
+    /** For a clock that is far behind: a day of writes at 100,000 a second. */
+    private static final long CLOCK_BUMP_MIN = 10_000_000_000L;
+
     private final State state;
     private long term;
 
@@ -35,7 +41,9 @@ public final class Applier implements Command.Handler<Applied> {
      */
     public Applied apply(long index, long entryTerm, Request request) {
         term = entryTerm;
-        Applied applied = applyOnce(request);
+        // This refusal is not kept as the answer: the request is checked again, and comes back with the same id.
+        boolean stale = request.authVersion() != Request.UNCHECKED && request.authVersion() < state.authFence();
+        Applied applied = stale ? refused(Reason.STALE_AUTH) : applyOnce(request);
         state.applied(index, entryTerm);
         return applied;
     }
@@ -200,6 +208,65 @@ public final class Applier implements Command.Handler<Applied> {
         members.sort(Comparator.comparingLong(Member::id));
         state.members(members);
         return done();
+    }
+
+    @Override
+    public Applied authChange(AuthChange change) {
+        AuthDraft draft = new AuthDraft(state.auth());
+        Reason reason = draft.apply(change);
+        if (reason != null) {
+            return refused(reason);
+        }
+        state.auth(draft.result());
+        if (state.auth().isEnabled()) {
+            state.authFence(state.auth().version());
+        }
+        return done();
+    }
+
+    @Override
+    public Applied authFence(Command.AuthFence fence) {
+        state.authFence(Math.max(state.authFence(), fence.authVersion()));
+        return done();
+    }
+
+    @Override
+    public Applied login(Command.Login login) {
+        return new Applied(new Outcome.LoggedIn(state.revision(), login), List.of(), List.of());
+    }
+
+    @Override
+    public Applied beginRecovery(Recovery recovery) {
+        state.members(List.of());
+        state.alarms(List.of());
+        state.authFence(0); // the backup of group 0 may be a moment older than this one
+        state.recovery(recovery);
+        return done();
+    }
+
+    /** Leases end after the bump, so that a watcher that resumes at a revision of the lost store sees their keys go. */
+    @Override
+    public Applied finishRecovery(Command.FinishRecovery finish) {
+        Recovery recovery = state.recovery();
+        if (recovery == null) {
+            return done();
+        }
+        state.publish(
+                recovery.bump() == Recovery.BY_CLOCK
+                        ? Math.max(finish.nowMicros(), state.revision() + CLOCK_BUMP_MIN)
+                        : state.revision() + recovery.bump());
+        if (recovery.markCompacted()) {
+            state.compactedRevision(state.revision());
+        }
+        List<Command.Expiry> dropped = recovery.keepLeases()
+                ? List.of()
+                : state.leases().stream()
+                        .sorted(Comparator.comparingLong(Lease::grantIndex))
+                        .map(lease -> new Command.Expiry(lease.id(), lease.grantIndex()))
+                        .toList();
+        Applied applied = leaseExpire(new Command.LeaseExpire(term, dropped));
+        state.recovery(null);
+        return applied;
     }
 
     /** Ends a lease and deletes its keys, in key order, at one revision. */

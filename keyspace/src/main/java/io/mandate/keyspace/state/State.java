@@ -1,10 +1,12 @@
 package io.mandate.keyspace.state;
 
 import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Member;
+import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.dedup.ClientSessions;
 import io.mandate.keyspace.index.History;
 import io.mandate.keyspace.index.KeyIndex;
@@ -38,6 +40,9 @@ public final class State {
     private volatile long appliedTerm;
     private volatile List<Alarm> alarms = List.of();
     private volatile List<Member> members = List.of();
+    private volatile AuthState auth = AuthState.INITIAL;
+    private volatile long authFence;
+    private volatile @Nullable Recovery recovery;
     private long grants;
 
     /** The state of a new store. */
@@ -92,6 +97,19 @@ public final class State {
         return members;
     }
 
+    public AuthState auth() {
+        return auth;
+    }
+
+    public long authFence() {
+        return authFence;
+    }
+
+    /** The recovery that has begun and is not finished, if any. */
+    public @Nullable Recovery recovery() {
+        return recovery;
+    }
+
     public Optional<Lease> lease(long leaseId) {
         return Optional.ofNullable(leases.get(leaseId)).map(LeaseEntry::toLease);
     }
@@ -138,6 +156,9 @@ public final class State {
                 new StateHeader(appliedIndex, appliedTerm, revision, compactedRevision, grants, sessions.stamps()),
                 members,
                 alarms,
+                auth,
+                authFence,
+                recovery,
                 leases.capture(),
                 sessions.capture());
     }
@@ -175,6 +196,18 @@ public final class State {
 
     void alarms(List<Alarm> newAlarms) {
         alarms = List.copyOf(newAlarms);
+    }
+
+    void auth(AuthState newAuth) {
+        auth = newAuth;
+    }
+
+    void authFence(long newFence) {
+        authFence = newFence;
+    }
+
+    void recovery(@Nullable Recovery newRecovery) {
+        recovery = newRecovery;
     }
 
     boolean hasAlarm(Alarm.Kind kind) {

@@ -1,8 +1,10 @@
 package io.mandate.keyspace.state;
 
 import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Member;
+import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.dedup.ClientSession.Answer;
 import io.mandate.keyspace.index.LeaseEntry;
 import io.mandate.keyspace.index.Version;
@@ -28,6 +30,15 @@ public final class StateBuilder {
 
     public void addAlarm(Alarm alarm) {
         alarms.add(alarm);
+    }
+
+    public void auth(AuthState auth, long fence) {
+        state.auth(auth);
+        state.authFence(fence);
+    }
+
+    public void recovery(Recovery recovery) {
+        state.recovery(recovery);
     }
 
     public void addLease(long leaseId, long ttlMillis, long grantIndex) {

@@ -1,12 +1,20 @@
 package io.mandate.server.etcd;
 
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.mandate.keyspace.api.RequestRules;
+import io.mandate.server.auth.AuditLog;
+import io.mandate.server.auth.AuthOptions;
+import io.mandate.server.auth.Passwords;
+import io.mandate.server.auth.Tokens;
+import io.mandate.server.etcd.auth.AuditInterceptor;
+import io.mandate.server.etcd.auth.AuthService;
+import io.mandate.server.etcd.auth.Logins;
+import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.EtcdApiOptions;
-import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
@@ -15,25 +23,29 @@ import io.mandate.server.etcd.kv.KvService;
 import io.mandate.server.etcd.kv.PhysicalCompaction;
 import io.mandate.server.etcd.kv.RequestTranslation;
 import io.mandate.server.etcd.lease.LeaseService;
-import io.mandate.server.etcd.maintenance.AuthService;
 import io.mandate.server.etcd.maintenance.ClusterService;
 import io.mandate.server.etcd.maintenance.MaintenanceService;
 import io.mandate.server.etcd.recipes.ElectionService;
 import io.mandate.server.etcd.recipes.LockService;
 import io.mandate.server.etcd.watch.WatchService;
 import io.mandate.server.lease.LeaseKeeper;
+import io.mandate.server.loop.WorkerPools;
 import io.mandate.server.meter.OperationCount;
+import io.mandate.server.meter.Refusals;
 import io.mandate.server.raft.ClusterMembers;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.watch.WatchHub;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The etcd v3 API: the gRPC services of all groups of a node, ready to be served on a port. Methods that are not
@@ -48,9 +60,20 @@ public final class EtcdApi implements AutoCloseable {
     /** etcd's difference between the largest message and the largest request, which so gets etcd's error. */
     static final int MESSAGE_BYTES_SLACK = 512 << 10;
 
+    /** Logins, and new JWTs, that wait for a thread: some seconds of work. */
+    private static final int LOGINS_WAITING_MAX = 1_000;
+
     private final long groupQuotaBytes;
     private final int messageBytesMax;
-    private final ThreadPoolExecutor largeReads;
+    private final ThreadPoolExecutor largeReads =
+            WorkerPools.bounded("large-reads", LARGE_READ_THREADS, LARGE_READS_WAITING_MAX);
+    private final ThreadPoolExecutor hashing =
+            WorkerPools.bounded("passwords", WorkerPools.HALF_OF_PROCESSORS, LOGINS_WAITING_MAX);
+    private final ThreadPoolExecutor signatures = WorkerPools.bounded("signatures", 1, LOGINS_WAITING_MAX);
+    private final List<Replica> replicas;
+    private final AccessControl access;
+    private final Logins logins;
+    private final @Nullable AuditLog audit;
     private final List<ServerServiceDefinition> services;
     private final List<OperationCount> reads;
 
@@ -64,30 +87,27 @@ public final class EtcdApi implements AutoCloseable {
      * @param members the members of the cluster
      * @param raft the settings of the groups
      * @param scheduler for short periodic tasks
+     * @throws IOException if the keys of tokens or the audit log cannot be used
      */
     public EtcdApi(
             List<Group> groups,
             ClusterMembers members,
             RaftSettings raft,
             EtcdApiOptions options,
-            ScheduledExecutorService scheduler) {
+            AuthOptions auth,
+            Refusals refusals,
+            ScheduledExecutorService scheduler)
+            throws IOException {
         this.groupQuotaBytes = options.quotaBytes() / groups.size();
         this.messageBytesMax = raft.requestBytesMax() + MESSAGE_BYTES_SLACK;
-        this.largeReads = new ThreadPoolExecutor(
-                LARGE_READ_THREADS,
-                LARGE_READ_THREADS,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(LARGE_READS_WAITING_MAX),
-                task -> {
-                    Thread thread = new Thread(task, "large-reads");
-                    thread.setDaemon(true);
-                    return thread;
-                },
-                (task, executor) -> {
-                    throw EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException();
-                });
-        largeReads.allowCoreThreadTimeOut(true);
+        this.replicas = groups.stream().map(Group::replica).toList();
+        Replica groupZero = replicas.get(0);
+        Tokens tokens = tokens(auth, groupZero);
+        this.access = new AccessControl(groupZero, tokens, auth.certificateUsers(), signatures, scheduler);
+        this.logins = new Logins(groupZero, tokens, new Passwords(auth.bcryptCost()), hashing, refusals);
+        this.audit = auth.auditLog() == null ? null : new AuditLog(auth.auditLog());
+        groupZero.addListener(tokens);
+        groupZero.addListener(access);
         List<RequireLeaderStreams> requireLeaderStreams = groups.stream()
                 .map(group -> new RequireLeaderStreams(group.replica))
                 .toList();
@@ -99,26 +119,30 @@ public final class EtcdApi implements AutoCloseable {
         this.reads = groups.stream().map(group -> new OperationCount()).toList();
         this.services = GroupDispatch.merge(IntStream.range(0, groups.size())
                 .mapToObj(number -> services(
-                        groups.get(number),
-                        groups.get(0).replica,
-                        members,
-                        requireLeaderStreams.get(number),
-                        new RequestMetadata(groups.get(number).replica, groups.size()),
-                        options,
-                        scheduler,
-                        reads.get(number)))
+                        groups.get(number), number, members, requireLeaderStreams.get(number), options, scheduler))
                 .toList());
+    }
+
+    private static Tokens tokens(AuthOptions auth, Replica groupZero) throws IOException {
+        try {
+            return new Tokens(auth, groupZero, InstantSource.system());
+        } catch (IllegalArgumentException unusable) {
+            throw new IOException("--auth-token: " + unusable.getMessage(), unusable);
+        }
     }
 
     private List<ServerServiceDefinition> services(
             Group group,
-            Replica groupZero,
+            int number,
             ClusterMembers members,
             RequireLeaderStreams requireLeaderStreams,
-            RequestMetadata metadata,
             EtcdApiOptions options,
-            ScheduledExecutorService scheduler,
-            OperationCount reads) {
+            ScheduledExecutorService scheduler) {
+        List<ServerInterceptor> innermostFirst =
+                new ArrayList<>(List.of(new RequestMetadata(group.replica, replicas.size())));
+        if (audit != null) {
+            innermostFirst.add(new AuditInterceptor(audit, access, number));
+        }
         Replica replica = group.replica;
         WatchHub hub = group.hub;
         Headers headers = new Headers(replica);
@@ -126,21 +150,23 @@ public final class EtcdApi implements AutoCloseable {
         return Stream.<BindableService>of(
                         new KvService(
                                 replica,
+                                access,
                                 headers,
                                 new RequestTranslation(new RequestRules(options.transactionOperationsMax())),
                                 quota,
                                 largeReads,
                                 new PhysicalCompaction(replica, scheduler),
-                                reads),
-                        new WatchService(hub, replica, headers, requireLeaderStreams, messageBytesMax),
-                        new LeaseService(replica, group.keeper, headers, quota, requireLeaderStreams, largeReads),
-                        new ClusterService(groupZero, members, headers),
-                        new MaintenanceService(replica, members, headers, largeReads),
-                        new AuthService(headers),
-                        new ElectionService(replica, hub, headers, quota, requireLeaderStreams),
-                        new LockService(replica, hub, headers, quota),
+                                reads.get(number)),
+                        new WatchService(hub, replica, access, headers, requireLeaderStreams, messageBytesMax),
+                        new LeaseService(
+                                replica, group.keeper, access, headers, quota, requireLeaderStreams, largeReads),
+                        new ClusterService(replicas.get(0), members, access, headers),
+                        new MaintenanceService(replica, replicas, members, access, headers, largeReads),
+                        new AuthService(replicas, access, logins, headers),
+                        new ElectionService(replica, hub, access, headers, quota, requireLeaderStreams),
+                        new LockService(replica, hub, access, headers, quota),
                         new HealthStatusManager().getHealthService())
-                .map(service -> ServerInterceptors.intercept(service, metadata))
+                .map(service -> ServerInterceptors.intercept(service, innermostFirst))
                 .toList();
     }
 
@@ -164,8 +190,16 @@ public final class EtcdApi implements AutoCloseable {
         return reads.get(group);
     }
 
+    /** The number of lines that the audit log has lost. */
+    public long auditLinesDropped() {
+        return audit == null ? 0 : audit.dropped();
+    }
+
     @Override
     public void close() {
-        largeReads.shutdownNow();
+        Stream.of(largeReads, hashing, signatures).forEach(ThreadPoolExecutor::shutdownNow);
+        if (audit != null) {
+            audit.close();
+        }
     }
 }

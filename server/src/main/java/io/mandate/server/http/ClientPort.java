@@ -4,8 +4,10 @@ import com.google.gson.JsonObject;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.Replica;
+import io.mandate.server.tls.PortTls;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -15,11 +17,14 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The port for clients: gRPC and HTTP/1.1 on the same addresses. Handlers run on the event loops, so they must not
@@ -35,15 +40,25 @@ public final class ClientPort implements AutoCloseable {
     private static final int PING_TIMEOUT_SECONDS = 20;
     private static final int STOP_SECONDS_MAX = 1;
 
-    private final Server server;
+    private final List<Server> servers = new ArrayList<>();
     private final OpenConnections connections;
+    private final JsonGateway gateway;
     private final List<EventLoopGroup> ownLoops;
 
-    private ClientPort(Server server, OpenConnections connections, List<EventLoopGroup> ownLoops) {
-        this.server = server;
+    private ClientPort(OpenConnections connections, JsonGateway gateway, List<EventLoopGroup> ownLoops) {
         this.connections = connections;
+        this.gateway = gateway;
         this.ownLoops = ownLoops;
     }
+
+    /**
+     * Where the port listens, and for what: both, if the address has an http and an https URL.
+     *
+     * @param plain whether connections without TLS are served
+     * @param tls null if connections with TLS are not
+     */
+    public record Address(
+            SocketAddress socket, boolean plain, @Nullable PortTls tls) {}
 
     /**
      * The services, metrics and versions that the port serves.
@@ -54,6 +69,7 @@ public final class ClientPort implements AutoCloseable {
      * @param messageBytesMax the largest gRPC message accepted
      * @param etcdVersion the version of etcd that is reported to clients
      * @param ownVersion the version of Mandate
+     * @param origins those whose pages may call the port (CORS), or "*"
      */
     public record Content(
             List<ServerServiceDefinition> services,
@@ -62,7 +78,9 @@ public final class ClientPort implements AutoCloseable {
             TextMetrics etcdMetrics,
             int messageBytesMax,
             String etcdVersion,
-            String ownVersion) {
+            String ownVersion,
+            Set<String> origins,
+            Refusals refusals) {
         public Content {
             services = List.copyOf(services);
             replicas = List.copyOf(replicas);
@@ -74,11 +92,11 @@ public final class ClientPort implements AutoCloseable {
      *
      * @throws IOException if an address cannot be bound; the message names it
      */
-    public static ClientPort start(List<SocketAddress> addresses, Content content) throws IOException {
-        return start(addresses, content, PortLimits.DEFAULT);
+    public static ClientPort start(List<Address> addresses, Content content) throws IOException {
+        return start(addresses, content, PortLimits.DEFAULT.forMessages(content.messageBytesMax()));
     }
 
-    static ClientPort start(List<SocketAddress> addresses, Content content, PortLimits limits) throws IOException {
+    static ClientPort start(List<Address> addresses, Content content, PortLimits limits) throws IOException {
         EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("client-accept", true), NioIoHandler.newFactory());
         EventLoopGroup workers = new MultiThreadIoEventLoopGroup(
@@ -87,13 +105,13 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /** As {@link #start(List, Content)}, on event loops that the caller closes later. */
-    public static ClientPort start(List<SocketAddress> addresses, Content content, EventLoopGroup loops)
-            throws IOException {
-        return start(addresses, content, PortLimits.DEFAULT, loops, loops, List.of());
+    public static ClientPort start(List<Address> addresses, Content content, EventLoopGroup loops) throws IOException {
+        return start(
+                addresses, content, PortLimits.DEFAULT.forMessages(content.messageBytesMax()), loops, loops, List.of());
     }
 
     private static ClientPort start(
-            List<SocketAddress> addresses,
+            List<Address> addresses,
             Content content,
             PortLimits limits,
             EventLoopGroup acceptor,
@@ -101,14 +119,36 @@ public final class ClientPort implements AutoCloseable {
             List<EventLoopGroup> ownLoops)
             throws IOException {
         OpenConnections connections = new OpenConnections(limits.connectionsMax(), content.metrics());
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(addresses.get(0))
-                .protocolNegotiator(new ProtocolSniffer(pages(content), limits, connections))
-                .bossEventLoopGroup(acceptor)
-                .workerEventLoopGroup(workers)
+        GrpcMeters meters = new GrpcMeters(content.services(), content.metrics(), content.refusals());
+        JsonGateway gateway = new JsonGateway(content.services(), meters, content.messageBytesMax());
+        HttpConnection.Site site =
+                new HttpConnection.Site(pages(content), gateway, content.origins(), limits, content.refusals());
+        ClientPort port = new ClientPort(connections, gateway, ownLoops);
+        for (Address address : addresses) {
+            try {
+                port.servers.add(builder(address.socket, content, limits)
+                        .protocolNegotiator(new ProtocolSniffer(address, site, connections))
+                        .addStreamTracerFactory(meters)
+                        .bossEventLoopGroup(acceptor)
+                        .workerEventLoopGroup(workers)
+                        .build()
+                        .start());
+            } catch (IOException | RuntimeException failed) {
+                // Waits until the addresses that were bound are free again.
+                port.close();
+                throw new IOException(
+                        "cannot listen for clients on " + address.socket + ": " + failed.getMessage(), failed);
+            }
+        }
+        return port;
+    }
+
+    private static NettyServerBuilder builder(SocketAddress address, Content content, PortLimits limits) {
+        return NettyServerBuilder.forAddress(address)
+                .addServices(content.services())
                 .channelType(NioServerSocketChannel.class)
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
-                .addStreamTracerFactory(new GrpcMeters(content.services(), content.metrics()))
                 .maxConcurrentCallsPerConnection(limits.streamsPerConnectionMax())
                 .maxInboundMetadataSize(limits.headerBytesMax())
                 .maxInboundMessageSize(content.messageBytesMax())
@@ -116,18 +156,9 @@ public final class ClientPort implements AutoCloseable {
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(SERVER_PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        addresses.stream().skip(1).forEach(builder::addListenAddress);
-        content.services().forEach(builder::addService);
-        try {
-            return new ClientPort(builder.build().start(), connections, ownLoops);
-        } catch (IOException | RuntimeException failed) {
-            // Waits until the addresses that were bound are free again.
-            shutDown(ownLoops);
-            throw new IOException("cannot listen for clients on " + addresses + ": " + failed.getMessage(), failed);
-        }
     }
 
-    /** The pages by path; those of a JSON gateway will be added here. */
+    /** The pages by path. */
     private static Map<String, Page> pages(Content content) {
         Map<String, Page> pages = new HashMap<>();
         JsonObject version = new JsonObject();
@@ -149,26 +180,27 @@ public final class ClientPort implements AutoCloseable {
 
     /** The addresses that are bound, with the actual port for a port of 0. */
     public List<SocketAddress> addresses() {
-        return List.copyOf(server.getListenSockets());
+        return servers.stream()
+                .<SocketAddress>flatMap(server -> server.getListenSockets().stream())
+                .toList();
     }
 
     /** Waits up to a second for calls in progress, then closes the remaining connections. */
     @Override
     public void close() {
-        server.shutdown();
+        servers.forEach(Server::shutdown);
         try {
-            if (!server.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-                connections.closeAll();
-                server.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+            for (Server server : servers) {
+                if (!server.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+                    connections.closeAll();
+                    server.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+                }
             }
         } catch (InterruptedException interrupted) {
-            server.shutdownNow();
+            servers.forEach(Server::shutdownNow);
             Thread.currentThread().interrupt();
         }
-        shutDown(ownLoops);
-    }
-
-    private static void shutDown(List<EventLoopGroup> loops) {
-        loops.forEach(loop -> loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly());
+        gateway.close();
+        ownLoops.forEach(loop -> loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly());
     }
 }

@@ -1,22 +1,24 @@
 package io.mandate.server.http;
 
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.mandate.server.meter.GoNames;
+import io.mandate.server.meter.Refusals;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,10 @@ final class GrpcMeters extends ServerStreamTracer.Factory {
     private final LongAdder receivedBytes = new LongAdder();
     private final LongAdder sentBytes = new LongAdder();
 
-    GrpcMeters(List<ServerServiceDefinition> services, MeterRegistry registry) {
+    private final Refusals refusals;
+
+    GrpcMeters(List<ServerServiceDefinition> services, MeterRegistry registry, Refusals refusals) {
+        this.refusals = refusals;
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
@@ -70,6 +75,7 @@ final class GrpcMeters extends ServerStreamTracer.Factory {
 
     private final class CallTracer extends ServerStreamTracer {
         private final MethodMeters method;
+        private @Nullable SocketAddress from;
 
         CallTracer(MethodMeters method) {
             this.method = method;
@@ -99,6 +105,18 @@ final class GrpcMeters extends ServerStreamTracer.Factory {
         @Override
         public void streamClosed(Status status) {
             method.handled(status.getCode()).increment();
+            // gRPC's own refusals have no other mark; those of the services begin with "etcdserver" or "mandate".
+            if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                    && String.valueOf(status.getDescription())
+                            .toLowerCase(Locale.ROOT)
+                            .contains("grpc")) {
+                refusals.add(Refusals.Kind.TOO_LARGE, from, status.getDescription());
+            }
+        }
+
+        @Override
+        public void serverCallStarted(ServerCallInfo<?, ?> call) {
+            from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         }
     }
 
@@ -132,23 +150,8 @@ final class GrpcMeters extends ServerStreamTracer.Factory {
                             unseen -> count(
                                     registry,
                                     "grpc.server.handled",
-                                    tags.and("grpc_code", goName(unseen)),
+                                    tags.and("grpc_code", GoNames.of(unseen.name())),
                                     new LongAdder()));
         }
-    }
-
-    /** The code's name in Go: {@code NotFound} for {@code NOT_FOUND}. */
-    private static String goName(Status.Code code) {
-        return switch (code) {
-            case OK -> "OK";
-            case CANCELLED -> "Canceled";
-            default -> camelCase(code.name());
-        };
-    }
-
-    private static String camelCase(String name) {
-        return Stream.of(name.split("_", -1))
-                .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
-                .collect(Collectors.joining());
     }
 }

@@ -1,179 +1,213 @@
 package io.mandate.server.http;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
+import com.google.protobuf.Message;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.mandate.server.meter.Quoted;
+import io.mandate.server.meter.Refusals;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.DecoderResult;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.timeout.IdleStateEvent;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One HTTP/1.1 connection: dispatches requests to pages by path. Responses are sent in the order of the requests; the
- * next request is handled when the last response has been written.
- */
+/** One HTTP/1.1 connection: dispatches requests to pages and to the JSON gateway, one after the other. */
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     /** etcd's text to the letter; APISIX and Patroni match on it. */
     private static final Page.Response NOT_FOUND = Page.Response.text(404, "404 page not found\n");
 
-    private static final Page.Response METHOD_NOT_ALLOWED = Page.Response.text(405, "Method Not Allowed\n");
+    private static final String METHOD_NOT_ALLOWED = "Method Not Allowed";
 
-    /** The response to a CORS preflight request: as in etcd, every origin is allowed. */
-    private static final Page.Response PREFLIGHT = Page.Response.text(200, "");
+    /** What all connections of a port share. */
+    record Site(
+            Map<String, Page> pages, JsonGateway gateway, Set<String> origins, PortLimits limits, Refusals refusals) {}
 
-    /** RFC 9110 §5.6.7: two digits for the day, unlike Java's RFC 1123 formatter. */
-    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
-                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
-            .withZone(ZoneOffset.UTC);
+    private final Site site;
 
-    private final Map<String, Page> pages;
-
-    /** Requests that were read together with the one in progress; no more are read meanwhile. */
+    /** Requests that were read together with the one in progress, or during it; no more are read meanwhile. */
     private final Deque<FullHttpRequest> queued = new ArrayDeque<>();
 
     private boolean handling;
+    private boolean partlyRead;
+    private @Nullable GatewayCall call;
+    private @Nullable Future<?> deadline;
 
-    HttpConnection(Map<String, Page> pages) {
-        this.pages = pages;
+    private HttpConnection(Site site) {
+        this.site = site;
+    }
+
+    /** Adds the handlers of HTTP/1.1. */
+    static void addTo(ChannelPipeline pipeline, Site site) {
+        HttpConnection connection = new HttpConnection(site);
+        int headerBytesMax = site.limits.headerBytesMax();
+        pipeline.addLast(
+                new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void channelRead(ChannelHandlerContext context, Object bytes) {
+                        connection.partlyRead = true;
+                        context.fireChannelRead(bytes);
+                    }
+                },
+                new HttpServerCodec(headerBytesMax, headerBytesMax, headerBytesMax),
+                new HttpObjectAggregator(site.limits.bodyBytesMax()) {
+                    @Override
+                    protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized)
+                            throws Exception {
+                        connection.count(
+                                Refusals.Kind.TOO_LARGE,
+                                context,
+                                "a body of more than " + maxContentLength() + " bytes");
+                        super.handleOversizedMessage(context, oversized);
+                    }
+                },
+                connection);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        restartDeadline(context);
+    }
+
+    /** Only whole requests count, so a client cannot keep its connection by a byte now and then. */
+    private void restartDeadline(ChannelHandlerContext context) {
+        cancelDeadline();
+        deadline = context.executor()
+                .schedule(
+                        () -> {
+                            if (partlyRead) {
+                                count(Refusals.Kind.TOO_SLOW, context, "an incomplete request");
+                            }
+                            context.close();
+                        },
+                        site.limits.idleTimeout().toMillis(),
+                        TimeUnit.MILLISECONDS);
+    }
+
+    private void cancelDeadline() {
+        if (deadline != null) {
+            deadline.cancel(false);
+        }
+    }
+
+    private void count(Refusals.Kind kind, ChannelHandlerContext context, @Nullable String detail) {
+        site.refusals.add(kind, context.channel().remoteAddress(), detail);
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+        partlyRead = false;
         queued.add(request.retain());
+        context.channel().config().setAutoRead(false);
         if (!handling) {
-            handling = true;
-            context.channel().config().setAutoRead(false);
             handleNext(context);
         }
     }
 
     private void handleNext(ChannelHandlerContext context) {
-        FullHttpRequest request = queued.poll();
-        if (request == null) {
-            handling = false;
-            context.channel().config().setAutoRead(true);
+        if (context.isRemoved()) {
             return;
         }
-        try {
-            handle(context, request);
-        } finally {
-            request.release();
+        call = null;
+        restartDeadline(context);
+        FullHttpRequest request = queued.poll();
+        handling = request != null;
+        if (request != null) {
+            try {
+                handle(
+                        context,
+                        request,
+                        new HttpExchange(context.channel(), request, site.origins, () -> handleNext(context)));
+            } finally {
+                request.release();
+            }
         }
+        // A call can wait for long, and only reading shows that its client has gone.
+        context.channel().config().setAutoRead(!handling || (call != null && queued.isEmpty()));
     }
 
-    private void handle(ChannelHandlerContext context, FullHttpRequest request) {
-        boolean keepAlive =
-                HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
-        respond(request)
-                .exceptionally(failure -> failed(request.uri(), failure))
-                .thenAccept(response -> context.executor().execute(() -> write(context, response, keepAlive)));
-    }
-
-    private static Page.Response failed(String uri, Throwable failure) {
-        LOG.warn("page-failed uri={} cause=\"{}\"", uri, failure, failure);
-        return Page.Response.text(500, failure.getMessage() + "\n");
-    }
-
-    private CompletableFuture<Page.Response> respond(FullHttpRequest request) {
+    private void handle(ChannelHandlerContext context, FullHttpRequest request, HttpExchange exchange) {
         if (!request.decoderResult().isSuccess()) {
-            return CompletableFuture.completedFuture(malformed(request.decoderResult()));
-        }
-        if (request.method().equals(HttpMethod.OPTIONS)) {
-            return CompletableFuture.completedFuture(PREFLIGHT);
+            exchange.send(malformed(context, request.decoderResult().cause()));
+            return;
         }
         QueryStringDecoder query = new QueryStringDecoder(request.uri());
-        Page page;
         try {
-            page = pages.get(query.path());
+            query.path();
             query.parameters();
         } catch (IllegalArgumentException undecodable) {
-            return CompletableFuture.completedFuture(Page.Response.text(400, undecodable.getMessage() + "\n"));
+            exchange.send(malformed(context, undecodable));
+            return;
         }
+        Optional<ServerMethodDefinition<Message, Message>> method = site.gateway.methodAt(query.path());
+        if (request.method().equals(HttpMethod.OPTIONS)) {
+            exchange.send(Page.Response.text(200, ""));
+        } else if (method.isEmpty()) {
+            page(request.method(), query).thenAcceptAsync(exchange::send, context.executor());
+        } else if (!request.method().equals(HttpMethod.POST)) {
+            exchange.send(GatewayJson.error(Status.UNIMPLEMENTED.withDescription(METHOD_NOT_ALLOWED)));
+        } else if (exchange.isFromForeignOrigin()) {
+            // A browser sends a plain POST without asking first, and hides only the response.
+            count(Refusals.Kind.FOREIGN_ORIGIN, context, request.headers().get(HttpHeaderNames.ORIGIN));
+            exchange.send(GatewayJson.error(
+                    Status.PERMISSION_DENIED.withDescription("mandate: this page's origin is not in --cors")));
+        } else {
+            cancelDeadline();
+            call = site.gateway.call(method.get(), request, exchange);
+        }
+    }
+
+    private CompletableFuture<Page.Response> page(HttpMethod method, QueryStringDecoder query) {
+        Page page = site.pages.get(query.path());
         if (page == null) {
             return CompletableFuture.completedFuture(NOT_FOUND);
         }
-        if (!request.method().equals(HttpMethod.GET)) {
-            return CompletableFuture.completedFuture(METHOD_NOT_ALLOWED);
+        if (!method.equals(HttpMethod.GET)) {
+            return CompletableFuture.completedFuture(Page.Response.text(405, METHOD_NOT_ALLOWED + "\n"));
         }
-        try {
-            return page.get(query);
-        } catch (RuntimeException failure) {
-            return CompletableFuture.failedFuture(failure);
-        }
+        return CompletableFuture.completedFuture(query).thenCompose(page::get).exceptionally(failure -> {
+            LOG.warn("page-failed uri={}", Quoted.of(query.uri()), failure);
+            return Page.Response.text(500, "the page has failed; the log of the node says why\n");
+        });
     }
 
-    private static Page.Response malformed(DecoderResult result) {
+    private Page.Response malformed(ChannelHandlerContext context, Throwable cause) {
         int status = 400;
-        if (result.cause() instanceof TooLongHttpLineException) {
+        if (cause instanceof TooLongHttpLineException) {
             status = 414;
-        } else if (result.cause() instanceof TooLongHttpHeaderException) {
+        } else if (cause instanceof TooLongHttpHeaderException) {
             status = 431;
         }
-        return Page.Response.text(status, "malformed request: " + result.cause().getMessage() + "\n");
-    }
-
-    private void write(ChannelHandlerContext context, Page.Response page, boolean keepAlive) {
-        ByteBuf body = Unpooled.copiedBuffer(page.body(), StandardCharsets.UTF_8);
-        FullHttpResponse response =
-                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()), body);
-        HttpHeaders headers = response.headers()
-                .set(HttpHeaderNames.CONTENT_TYPE, page.contentType())
-                .setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes())
-                .set(HttpHeaderNames.DATE, DATE.format(Instant.now()))
-                .set("x-content-type-options", "nosniff")
-                .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, "*")
-                .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "POST, GET, OPTIONS, PUT, DELETE")
-                .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization")
-                .set(HttpHeaderNames.CONNECTION, keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
-        if (page.equals(METHOD_NOT_ALLOWED)) {
-            headers.set(HttpHeaderNames.ALLOW, "GET");
-        }
-        ChannelFuture written = context.writeAndFlush(response);
-        if (keepAlive) {
-            // The next request is handled only after this response was written, so that a client that does not read
-            // holds at most one response.
-            written.addListener(sent -> handleNext(context));
-        } else {
-            written.addListener(ChannelFutureListener.CLOSE);
-        }
-    }
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof IdleStateEvent) {
-            context.close();
-        }
+        count(status == 400 ? Refusals.Kind.MALFORMED : Refusals.Kind.TOO_LARGE, context, cause.getMessage());
+        return Page.Response.text(status, "malformed request: " + cause.getMessage() + "\n");
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
+        cancelDeadline();
+        if (call != null) {
+            call.cancel();
+        }
         queued.forEach(FullHttpRequest::release);
         queued.clear();
     }

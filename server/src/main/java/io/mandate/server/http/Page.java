@@ -3,9 +3,7 @@ package io.mandate.server.http;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Answers GET requests for one path. Must not block; a response that fails becomes a 500 with the failure's message.
- */
+/** Answers GET requests for one path. Must not block; a response that fails is logged, and becomes a 500. */
 @FunctionalInterface
 interface Page {
     CompletableFuture<Response> get(QueryStringDecoder query);

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param headerBytesMax the headers of one request, in either protocol
  * @param bodyBytesMax the body of one HTTP/1.1 request
  * @param handshakeTimeout how long a new connection may take to send enough bytes to detect its protocol
- * @param idleTimeout how long an HTTP/1.1 connection may be idle before it is closed
+ * @param idleTimeout how long an HTTP/1.1 connection may take to send its next request, whole, before it is closed
  */
 record PortLimits(
         int connectionsMax,
@@ -40,5 +40,16 @@ record PortLimits(
             throw new IllegalArgumentException("handshakeTimeout " + handshakeTimeout + " and idleTimeout "
                     + idleTimeout + " must be 1 ms or more");
         }
+    }
+
+    /** With bodies that hold a message of this size in JSON, whose base64 takes a third more. */
+    PortLimits forMessages(int messageBytesMax) {
+        return new PortLimits(
+                connectionsMax,
+                streamsPerConnectionMax,
+                headerBytesMax,
+                messageBytesMax + messageBytesMax / 2,
+                handshakeTimeout,
+                idleTimeout);
     }
 }

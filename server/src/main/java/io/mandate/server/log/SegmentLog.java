@@ -1,5 +1,6 @@
 package io.mandate.server.log;
 
+import io.mandate.server.files.DiskFault;
 import io.mandate.server.meter.Histogram;
 import java.io.IOException;
 import java.io.UncheckedIOException;

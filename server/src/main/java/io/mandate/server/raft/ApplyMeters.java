@@ -1,10 +1,12 @@
 package io.mandate.server.raft;
 
 import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.meter.Histogram;
 import io.mandate.server.meter.OperationCount;
@@ -126,7 +128,10 @@ public final class ApplyMeters {
                 "LeaseGrant",
                 "LeaseRevoke",
                 "Alarm",
-                "ClusterMemberAttrSet");
+                "ClusterMemberAttrSet",
+                "AuthChange",
+                "Authenticate",
+                "Recovery");
 
         @Override
         public String put(TxnOperation.Put put) {
@@ -172,6 +177,31 @@ public final class ApplyMeters {
         @Override
         public String publishMember(Command.PublishMember publishMember) {
             return "ClusterMemberAttrSet";
+        }
+
+        @Override
+        public String authChange(AuthChange change) {
+            return "AuthChange";
+        }
+
+        @Override
+        public String authFence(Command.AuthFence fence) {
+            return "AuthChange";
+        }
+
+        @Override
+        public String login(Command.Login login) {
+            return "Authenticate";
+        }
+
+        @Override
+        public String beginRecovery(Recovery recovery) {
+            return "Recovery";
+        }
+
+        @Override
+        public String finishRecovery(Command.FinishRecovery finish) {
+            return "Recovery";
         }
     }
 }

@@ -85,7 +85,7 @@ final class ClusterJoin {
             reserved.bind(new InetSocketAddress(
                     options.listenAddress().getHostString(),
                     options.listenAddress().getPort()));
-            String ownUrl = ClusterMember.peerUrl(options.ownAddress());
+            String ownUrl = options.peerUrl(options.ownAddress());
             LOG.info("joining peer-url={} members={}", ownUrl, others);
             byte[] request = new Request(options.settings().groups(), MemberRequest.join(ownUrl, disk)).encode();
             return ask(loops, others, options, request);

@@ -10,7 +10,7 @@ import java.util.UUID;
  * A member of the cluster. Its id belongs to one disk for ever: a node that has lost its disk gets another id, so what
  * its old disk has voted for and acknowledged never counts for the new one.
  *
- * @param peerUrl where the other members reach it, of the form {@code http://host:port}
+ * @param peerUrl where the other members reach it, of the form {@code http(s)://host:port}
  * @param voter whether it votes, or shall as soon as it has caught up; a learner otherwise
  * @param disk the disk that has the id: {@link #NO_DISK} until the member has started
  */
@@ -38,11 +38,7 @@ public record ClusterMember(long id, String peerUrl, boolean voter, UUID disk) {
         return new ClusterMember(id, peerUrl, true, disk);
     }
 
-    static String peerUrl(InetSocketAddress address) {
-        return "http://" + address.getHostString() + ":" + address.getPort();
-    }
-
-    /** Whether members can be reached at a URL: {@code http://host:port}, without a path. */
+    /** Whether members can be reached at a URL: {@code http(s)://host:port}, without a path. */
     public static boolean isPeerUrl(String url) {
         if (url.getBytes(StandardCharsets.UTF_8).length > PeerHello.URL_BYTES_MAX) {
             return false;
@@ -52,7 +48,8 @@ public record ClusterMember(long id, String peerUrl, boolean voter, UUID disk) {
             return parsed.getHost() != null
                     && parsed.getPort() >= 1
                     && parsed.getPort() <= PORT_MAX
-                    && url.equals("http://" + parsed.getHost() + ":" + parsed.getPort());
+                    && (url.startsWith("http://") || url.startsWith("https://"))
+                    && url.equals(parsed.getScheme() + "://" + parsed.getHost() + ":" + parsed.getPort());
         } catch (IllegalArgumentException malformed) {
             return false;
         }

@@ -7,6 +7,9 @@ public interface ClusterMembers {
     /** The members as this node knows them: after a read barrier of group 0, all that were decided before it. */
     Members members();
 
+    /** "http" or "https": all members of a cluster use TLS with each other, or none. */
+    String peerScheme();
+
     /**
      * Changes the members, whichever node leads. Completes with the new members once they are decided; all groups then
      * follow by themselves. Fails with a {@link ReplicationException}, within the request timeout.

@@ -1,6 +1,7 @@
 package io.mandate.server.raft;
 
-import io.mandate.server.log.DiskFault;
+import io.mandate.server.files.DiskFault;
+import io.mandate.server.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
@@ -73,17 +73,9 @@ final class DurableProperties {
                 channel.force(true);
             }
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            forceNameOf(file);
+            PrivateFiles.forceNameOf(file);
         } catch (IOException failed) {
             throw new UncheckedIOException("cannot write " + file + ": " + DiskFault.reason(failed), failed);
-        }
-    }
-
-    /** Makes a file's directory entry durable: otherwise a crash can lose a file whose content was forced. */
-    static void forceNameOf(Path file) throws IOException {
-        Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.server.raft;
 
+import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
 import io.mandate.raft.TermStart;
@@ -105,5 +106,18 @@ final class EntryCodec {
             members.add(bytes.getLong());
         }
         return members;
+    }
+
+    /** A group's note in the log: Raft term (8) | vote (8). */
+    static byte[] writeBallot(Ballot ballot) {
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(ballot.term())
+                .putLong(ballot.vote())
+                .array();
+    }
+
+    static Ballot readBallot(byte[] note) {
+        ByteBuffer bytes = ByteBuffer.wrap(note);
+        return note.length == 0 ? Ballot.FIRST : new Ballot(bytes.getLong(), bytes.getLong());
     }
 }

@@ -80,8 +80,7 @@ final class GroupSnapshots {
         this.network = driver.network();
         this.snapshotCount = driver.options().settings().snapshotCount();
         this.interval = new SnapshotInterval(snapshotCount);
-        this.files = new SnapshotFiles(
-                driver.options().dataDirectory().resolve("snapshots").resolve(Integer.toString(group)));
+        this.files = SnapshotFiles.of(driver.options().dataDirectory(), group);
         this.transfer = new SnapshotTransfer(network, group, self, files, driver.background(), this::load);
     }
 

@@ -1,6 +1,7 @@
 package io.mandate.server.raft;
 
-import io.mandate.server.log.DiskFault;
+import io.mandate.server.files.DiskFault;
+import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.raft.transport.PeerHello;
 import io.mandate.server.raft.transport.PeerVersions;
 import java.io.IOException;
@@ -65,9 +66,14 @@ final class Identity implements AutoCloseable {
     static Identity open(ReplicaOptions options) {
         Path directory = options.dataDirectory();
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectory(directory);
             FileChannel lockFile = lock(directory);
             try {
+                if (Files.exists(directory.resolve(StoppedNode.RESTORING))) {
+                    throw new IdentityException(
+                            "the restore of data directory " + directory + " was interrupted: repeat"
+                                    + " 'mandate snapshot restore', or the start with --force-new-cluster");
+                }
                 return open(options, lockFile);
             } catch (RuntimeException refused) {
                 lockFile.close();
@@ -92,7 +98,8 @@ final class Identity implements AutoCloseable {
                 .findFirst();
     }
 
-    private static Identity open(ReplicaOptions options, FileChannel lockFile) {
+    /** As {@link #open(ReplicaOptions)}, for a caller that has the lock. */
+    static Identity open(ReplicaOptions options, FileChannel lockFile) {
         Path directory = options.dataDirectory();
         Map<String, String> found = DurableProperties.read(directory.resolve("identity"));
         if (found.isEmpty()) {
@@ -141,7 +148,7 @@ final class Identity implements AutoCloseable {
         return members;
     }
 
-    private static FileChannel lock(Path directory) throws IOException {
+    static FileChannel lock(Path directory) throws IOException {
         FileChannel channel =
                 FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {

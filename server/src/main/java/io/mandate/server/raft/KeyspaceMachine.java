@@ -2,6 +2,7 @@ package io.mandate.server.raft;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
@@ -72,6 +73,9 @@ final class KeyspaceMachine {
             startNanos = endNanos;
             applied.add(result);
             outcomes.add(result.outcome());
+            if (request.command() instanceof Command.FinishRecovery) {
+                install(keyspace); // the revision has leapt without events
+            }
         }
         return outcomes;
     }

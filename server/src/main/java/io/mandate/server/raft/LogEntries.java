@@ -1,8 +1,11 @@
 package io.mandate.server.raft;
 
 import io.mandate.raft.Entry;
+import io.mandate.raft.Position;
+import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.raft.transport.PeerVersions;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 
@@ -31,5 +34,20 @@ final class LogEntries implements Iterator<Entry> {
     public Entry next() {
         byte[] entry = log.read(group, nextIndex).orElseThrow(NoSuchElementException::new);
         return EntryCodec.read(nextIndex++, entry, versions);
+    }
+
+    /** Whether the log goes on after a snapshot; if not, the snapshot replaced it just before the node ended. */
+    static boolean continues(SegmentLog log, int group, Position last, PeerVersions versions, Path dataDirectory) {
+        if (log.firstIndex(group) > last.index() + 1) {
+            throw new DamagedLogException("the log of group " + group + " in " + dataDirectory
+                    + " begins with entry " + log.firstIndex(group) + ", but the latest snapshot ends with entry "
+                    + last.index() + ": a snapshot is missing");
+        }
+        if (log.lastIndex(group) < last.index()) {
+            return false;
+        }
+        return log.read(group, last.index())
+                .map(entry -> EntryCodec.read(last.index(), entry, versions).term() == last.term())
+                .orElse(true);
     }
 }

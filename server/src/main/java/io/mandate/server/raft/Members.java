@@ -53,10 +53,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
                 1,
                 options.peers().entrySet().stream()
                         .map(member -> new ClusterMember(
-                                member.getKey(),
-                                ClusterMember.peerUrl(member.getValue()),
-                                true,
-                                ClusterMember.FIRST_DISK))
+                                member.getKey(), options.peerUrl(member.getValue()), true, ClusterMember.FIRST_DISK))
                         .toList(),
                 List.of());
     }
@@ -81,8 +78,12 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
 
     Optional<ClusterMember> at(String peerUrl) {
         return list.stream()
-                .filter(member -> member.peerUrl().equalsIgnoreCase(peerUrl))
+                .filter(member -> withoutScheme(member.peerUrl()).equalsIgnoreCase(withoutScheme(peerUrl)))
                 .findFirst();
+    }
+
+    private static String withoutScheme(String url) {
+        return url.substring(url.indexOf(':') + 1);
     }
 
     /** By id. */

@@ -111,8 +111,20 @@ final class Membership implements ClusterMembers {
      * Without a leader, or while a group is behind, an unknown node may be a member that is needed to elect one, or
      * that leads. Raft does not need this check at all (thesis §4.1); it keeps nodes away that do not belong here.
      */
-    private boolean mayBeNew() {
+    boolean mayBeNew() {
         return (!known.isComplete() || !groupZero().status().hasLeader()) && reported.size() < STRANGERS_MAX;
+    }
+
+    /** The peer URLs of those that are {@linkplain #isMember members}, by their ids. */
+    Map<Long, String> peerUrls() {
+        Map<Long, String> urls = new HashMap<>(members().peerUrls());
+        urls.putAll(connectable);
+        return urls;
+    }
+
+    @Override
+    public String peerScheme() {
+        return driver.options().peerScheme();
     }
 
     boolean mayConnect(long id) {

@@ -2,8 +2,11 @@ package io.mandate.server.raft;
 
 import io.mandate.server.raft.transport.PeerHello;
 import io.mandate.server.raft.transport.PeerRules;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Which nodes may connect: those of this cluster that are members, each with the disk that it had. Thread-safe. */
 final class PeerAdmission implements PeerRules {
@@ -43,5 +46,23 @@ final class PeerAdmission implements PeerRules {
     @Override
     public boolean isRemoved(long member) {
         return membership.get().isRemoved(member);
+    }
+
+    /**
+     * A member's certificate must be valid for the host of its peer URL. Only a node that may have missed a change of
+     * members takes the other's word for that URL: it could otherwise never hear of a leader that was added or moved
+     * meanwhile. A removed member is told so.
+     */
+    @Override
+    public boolean isCertified(Predicate<String> isValidFor, @Nullable PeerHello hello) {
+        Predicate<String> isAt = url -> ClusterMember.isPeerUrl(url)
+                && isValidFor.test(ClusterMember.address(url).getHostString());
+        Membership members = membership.get();
+        Map<Long, String> urls = members.peerUrls();
+        if (hello == null || hello.clusterId() != identity.options().clusterId()) {
+            return urls.values().stream().anyMatch(isAt);
+        }
+        return isAt.test(urls.getOrDefault(hello.memberId(), ""))
+                || (isAt.test(hello.peerUrl()) && (members.mayBeNew() || members.isRemoved(hello.memberId())));
     }
 }

@@ -75,7 +75,7 @@ public final class RaftHost implements AutoCloseable {
                 1, new DefaultThreadFactory("node-loop", true), NioIoHandler.newFactory());
         this.loop = (SingleThreadEventLoop) loops.next();
         this.transport = new PeerTransport(
-                identity.hello(versions, ClusterMember.peerUrl(given.ownAddress())),
+                identity.hello(versions, given.peerUrl(given.ownAddress())),
                 options.others(),
                 new PeerAdmission(identity, this::membership),
                 options.security(),
@@ -181,9 +181,7 @@ public final class RaftHost implements AutoCloseable {
         SegmentLog opened = openLog();
         log = opened;
         identity.initialize();
-        Configuration initial = identity.isBootstrapped()
-                ? new Configuration(List.copyOf(options.peers().keySet()), List.of(), Members.initial(options))
-                : Configuration.EMPTY;
+        Configuration initial = identity.isBootstrapped() ? options.initialConfiguration() : Configuration.EMPTY;
         driver.start(opened, initial);
         transport.addListener(new PeerListener() {
             @Override

@@ -19,6 +19,7 @@ import io.mandate.raft.TermStart;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
+import io.mandate.server.raft.Replica.LeaderCall;
 import io.mandate.server.raft.ReplicationException.Kind;
 import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.TransportException;
@@ -171,18 +172,14 @@ public final class RaftReplica implements Replica {
     private void restore(SegmentLog log, Configuration initial) {
         Snapshot snapshot = snapshots.restore(machine::install).orElse(Snapshot.initial(initial));
         Position last = snapshot.last();
-        if (!isContinuedBy(log, last)) {
+        if (!LogEntries.continues(log, group, last, driver.versions(), options.dataDirectory())) {
             log.write(new LogBatch().reset(group, last.index() + 1));
         }
         appliedConfiguration = snapshot.configuration();
         writtenIndex = log.lastIndex(group);
         applied(last);
         committedIndex = last.index();
-        byte[] note = log.note(group);
-        Ballot ballot = note.length == 0
-                ? Ballot.FIRST
-                : new Ballot(
-                        ByteBuffer.wrap(note).getLong(), ByteBuffer.wrap(note).getLong(Long.BYTES));
+        Ballot ballot = EntryCodec.readBallot(log.note(group));
         RaftOptions raftOptions = RaftOptions.of(
                 settings.electionTimeoutMillis() * 1_000_000, settings.heartbeatMillis() * 1_000_000, group);
         RaftCore core = new RaftCore(
@@ -195,22 +192,6 @@ public final class RaftReplica implements Replica {
                 loop.nanoTime());
         leader.update(core.term(), 0);
         running = new Running(core, log);
-    }
-
-    /** Whether the log goes on after a snapshot; if not, the snapshot replaced it just before the node ended. */
-    private boolean isContinuedBy(SegmentLog log, Position last) {
-        if (log.firstIndex(group) > last.index() + 1) {
-            throw new DamagedLogException("the log of group " + group + " in " + options.dataDirectory()
-                    + " begins with entry " + log.firstIndex(group) + ", but the latest snapshot ends with entry "
-                    + last.index() + ": a snapshot is missing");
-        }
-        if (log.lastIndex(group) < last.index()) {
-            return false;
-        }
-        return log.read(group, last.index())
-                .map(entry ->
-                        EntryCodec.read(last.index(), entry, driver.versions()).term() == last.term())
-                .orElse(true);
     }
 
     boolean isStarted() {
@@ -307,13 +288,7 @@ public final class RaftReplica implements Replica {
             writtenIndex = snapshot.last().index();
             batch.reset(group, writtenIndex + 1);
         });
-        ready.ballot()
-                .ifPresent(ballot -> batch.note(
-                        group,
-                        ByteBuffer.allocate(2 * Long.BYTES)
-                                .putLong(ballot.term())
-                                .putLong(ballot.vote())
-                                .array()));
+        ready.ballot().ifPresent(ballot -> batch.note(group, EntryCodec.writeBallot(ballot)));
         snapshots.shorten(batch);
         if (!ready.entries().isEmpty()) {
             long firstIndex = ready.entries().get(0).index();

@@ -1,8 +1,10 @@
 package io.mandate.server.raft;
 
-import io.mandate.server.raft.transport.PeerSecurity;
+import io.mandate.raft.Configuration;
+import io.mandate.server.tls.PortTls;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param peers the addresses of all members including this one, by member id
  * @param listenAddress the address to listen on for the other members
  * @param joinExisting whether a node with an empty disk takes its place in a running cluster, instead of beginning one
- * @param security TLS between members, or null for none
+ * @param peerScheme "http" or "https", of all peer URLs
+ * @param security TLS between members; null for "http", and for a node that is only restored
  */
 public record ReplicaOptions(
         String node,
@@ -27,7 +30,8 @@ public record ReplicaOptions(
         Path dataDirectory,
         boolean joinExisting,
         RaftSettings settings,
-        @Nullable PeerSecurity security) {
+        String peerScheme,
+        @Nullable PortTls security) {
 
     public ReplicaOptions {
         peers = Map.copyOf(peers);
@@ -39,7 +43,16 @@ public record ReplicaOptions(
     /** The same node in the cluster that it belongs to. */
     ReplicaOptions in(long cluster, long member, Map<Long, InetSocketAddress> members) {
         return new ReplicaOptions(
-                node, cluster, member, members, listenAddress, dataDirectory, joinExisting, settings, security);
+                node,
+                cluster,
+                member,
+                members,
+                listenAddress,
+                dataDirectory,
+                joinExisting,
+                settings,
+                peerScheme,
+                security);
     }
 
     Map<Long, InetSocketAddress> others() {
@@ -50,5 +63,13 @@ public record ReplicaOptions(
 
     InetSocketAddress ownAddress() {
         return Objects.requireNonNull(peers.get(memberId));
+    }
+
+    String peerUrl(InetSocketAddress address) {
+        return peerScheme() + "://" + address.getHostString() + ":" + address.getPort();
+    }
+
+    Configuration initialConfiguration() {
+        return new Configuration(List.copyOf(peers.keySet()), List.of(), Members.initial(this));
     }
 }

@@ -8,6 +8,7 @@ import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
+import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.log.DamagedLogException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,6 +54,10 @@ final class SnapshotFiles {
         } catch (IOException failed) {
             throw new UncheckedIOException("cannot create " + directory, failed);
         }
+    }
+
+    static SnapshotFiles of(Path dataDirectory, int group) {
+        return new SnapshotFiles(dataDirectory.resolve("snapshots").resolve(Integer.toString(group)));
     }
 
     /** Deletes what an earlier process has not finished. */
@@ -109,7 +114,7 @@ final class SnapshotFiles {
         channel.force(true);
         Path finished = directory.resolve(name(snapshot.last().index()));
         Files.move(file, finished, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        DurableProperties.forceNameOf(finished);
+        PrivateFiles.forceNameOf(finished);
         return new Stored(finished, channel.size(), snapshot);
     }
 

@@ -22,13 +22,17 @@ import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RequestOp;
+import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
+import io.mandate.server.meter.Refusals;
+import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.watch.WatchHub;
 import io.mandate.server.watch.WatchLimits;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -50,7 +54,7 @@ final class EtcdApiFixture implements AutoCloseable {
     private final SharedEventLoop loop = SharedEventLoop.start("test-etcd-api");
     private final List<EtcdApi.Group> groups = new ArrayList<>();
     final MemoryMembers members = new MemoryMembers();
-    private final EtcdApi api;
+    final EtcdApi api;
     private final Server server;
     final ManagedChannel channel;
 
@@ -71,6 +75,10 @@ final class EtcdApiFixture implements AutoCloseable {
     }
 
     private EtcdApiFixture(int groupCount, long quotaBytes, WatchLimits watchLimits) {
+        this(groupCount, quotaBytes, watchLimits, AuthOptions.DEFAULT);
+    }
+
+    EtcdApiFixture(int groupCount, long quotaBytes, WatchLimits watchLimits, AuthOptions auth) {
         for (int group = 0; group < groupCount; group++) {
             MemoryReplica groupReplica = new MemoryReplica();
             WatchHub hub = new WatchHub(groupReplica::keyspace, watchLimits);
@@ -79,12 +87,18 @@ final class EtcdApiFixture implements AutoCloseable {
             groups.add(new EtcdApi.Group(groupReplica, hub, new LeaseKeeper(groupReplica)));
         }
         replica = replicas.get(0);
-        api = new EtcdApi(
-                groups,
-                members,
-                new RaftSettings(groupCount, 100, 300, 1_000, REQUEST_BYTES_MAX),
-                new EtcdApiOptions(quotaBytes * groupCount, OPERATIONS_MAX),
-                scheduler);
+        try {
+            api = new EtcdApi(
+                    groups,
+                    members,
+                    new RaftSettings(groupCount, 100, 300, 1_000, REQUEST_BYTES_MAX),
+                    new EtcdApiOptions(quotaBytes * groupCount, OPERATIONS_MAX),
+                    auth,
+                    new Refusals(new TextMetrics()),
+                    scheduler);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
         for (EtcdApi.Group group : groups) {
             group.hub().start(loop);
             group.keeper().start(loop);

@@ -34,4 +34,9 @@ final class MemoryMembers implements ClusterMembers {
                 ? CompletableFuture.completedFuture(present)
                 : CompletableFuture.failedFuture(new ReplicationException(kind, "as planned"));
     }
+
+    @Override
+    public String peerScheme() {
+        return "http";
+    }
 }

@@ -7,6 +7,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.raft.Replica;
+import io.mandate.server.raft.Replica.LeaderCall;
 import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
@@ -33,6 +34,7 @@ final class MemoryReplica implements Replica {
     private volatile @Nullable Kind failure;
     private volatile @Nullable Kind barrierFailure;
     private volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> proposals = CompletableFuture.completedFuture(null);
     private volatile boolean leaderKnown = true;
     private long index;
 
@@ -53,6 +55,11 @@ final class MemoryReplica implements Replica {
     /** From now on read barriers complete when {@code open} does. */
     void holdBarriers(CompletableFuture<Void> open) {
         barrier = open;
+    }
+
+    /** From now on proposals are applied when {@code open} completes. */
+    void holdProposals(CompletableFuture<Void> open) {
+        proposals = open;
     }
 
     synchronized Outcome apply(Request request) {
@@ -81,7 +88,7 @@ final class MemoryReplica implements Replica {
             return failed;
         }
         proposed.add(request);
-        return CompletableFuture.completedFuture(apply(request));
+        return proposals.thenApply(open -> apply(request));
     }
 
     @Override

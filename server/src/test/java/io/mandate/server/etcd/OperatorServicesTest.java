@@ -13,9 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.mandate.etcdapi.AlarmRequest;
 import io.mandate.etcdapi.AlarmType;
-import io.mandate.etcdapi.AuthEnableRequest;
 import io.mandate.etcdapi.AuthStatusRequest;
-import io.mandate.etcdapi.AuthUserAddRequest;
 import io.mandate.etcdapi.AuthenticateRequest;
 import io.mandate.etcdapi.DefragmentRequest;
 import io.mandate.etcdapi.DefragmentResponse;
@@ -33,27 +31,32 @@ import io.mandate.etcdapi.SnapshotRequest;
 import io.mandate.etcdapi.SnapshotResponse;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
-import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
-import io.mandate.keyspace.api.KeyspaceLimits;
+import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.Request;
-import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
-import io.mandate.server.etcd.call.EtcdErrors;
+import io.mandate.server.auth.AuthOptions;
+import io.mandate.server.auth.Tokens;
+import io.mandate.server.backup.BackupFile;
+import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.maintenance.MaintenanceService;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicationException.Kind;
-import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of the Cluster, Maintenance and Auth services. */
 class OperatorServicesTest {
@@ -247,7 +250,7 @@ class OperatorServicesTest {
     }
 
     @Test
-    void aSnapshotIsWholeBlocksFollowedByTheirDigestAndRestoresTheKeyspace() throws Exception {
+    void aSnapshotIsWholeBlocksFollowedByTheirDigestAndRestoresTheKeyspace(@TempDir Path directory) throws Exception {
         for (int i = 0; i < 40; i++) {
             api.kv().put(put("k" + i, "v".repeat(20_000 + i)));
         }
@@ -259,7 +262,7 @@ class OperatorServicesTest {
         assertThat(size).isGreaterThan(800_000);
         assertThat(size % 512).isZero();
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
+
         long sent = 0;
         ByteString all = ByteString.EMPTY;
         for (SnapshotResponse message : data) {
@@ -269,13 +272,12 @@ class OperatorServicesTest {
             all = all.concat(message.getBlob());
         }
         assertThat(messages.get(messages.size() - 1).getBlob()).isEqualTo(ByteString.copyFrom(digest.digest()));
-        int end = all.size();
-        while (all.byteAt(end - 1) == 0) {
-            end--;
-        }
-        reader.accept(ByteBuffer.wrap(all.substring(0, end).toByteArray()));
-        Keyspace restored = Keyspace.restore(reader);
-        assertThat(restored.hashKv(0)).isEqualTo(api.replica.keyspace().hashKv(0));
+        Path file = Files.write(
+                directory.resolve("saved"),
+                all.concat(messages.get(messages.size() - 1).getBlob()).toByteArray());
+        List<HashKv> restored = new ArrayList<>();
+        BackupFile.open(file).forEachGroup((keyspace, group) -> restored.add(keyspace.hashKv(0)));
+        assertThat(restored).containsExactly(api.replica.keyspace().hashKv(0));
     }
 
     @Test
@@ -305,8 +307,6 @@ class OperatorServicesTest {
     void unimplementedMethodsAreRefusedByName() {
         assertUnimplemented(
                 () -> api.maintenance().downgrade(DowngradeRequest.getDefaultInstance()), "Maintenance/Downgrade");
-        assertUnimplemented(() -> api.auth().authEnable(AuthEnableRequest.getDefaultInstance()), "Auth/AuthEnable");
-        assertUnimplemented(() -> api.auth().userAdd(AuthUserAddRequest.getDefaultInstance()), "Auth/UserAdd");
     }
 
     private static void assertUnimplemented(ThrowingCallable call, String method) {
@@ -318,9 +318,16 @@ class OperatorServicesTest {
 
     @Test
     void aHashThatTheFullExecutorRefusesFailsWithEtcdsText() {
-        MaintenanceService full = new MaintenanceService(api.replica, api.members, new Headers(api.replica), task -> {
-            throw EtcdErrors.TOO_MANY_REQUESTS.asRuntimeException();
-        });
+        AccessControl access = new AccessControl(
+                api.replica,
+                new Tokens(AuthOptions.DEFAULT, api.replica, InstantSource.system()),
+                false,
+                Runnable::run,
+                Runnable::run);
+        MaintenanceService full = new MaintenanceService(
+                api.replica, List.of(api.replica), api.members, access, new Headers(api.replica), task -> {
+                    throw new RejectedExecutionException();
+                });
         CompletableFuture<HashKVResponse> response = new CompletableFuture<>();
         full.hashKV(HashKVRequest.getDefaultInstance(), new StreamObserver<>() {
             @Override

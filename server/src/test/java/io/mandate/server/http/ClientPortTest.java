@@ -9,11 +9,13 @@ import io.grpc.stub.StreamObserver;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -142,7 +144,7 @@ class ClientPortTest {
         port.replica.breakStatus();
         assertThat(connection.get("/health").response())
                 .startsWith("HTTP/1.1 500 ")
-                .endsWith("planted by the test\n");
+                .endsWith("the page has failed; the log of the node says why\n");
         assertThat(connection.get("/version").response()).startsWith("HTTP/1.1 200 OK");
     }
 
@@ -189,8 +191,10 @@ class ClientPortTest {
                 new TextMetrics(),
                 PortFixture.MESSAGE_BYTES_MAX,
                 "3.5.30",
-                "1");
-        assertThatThrownBy(() -> ClientPort.start(List.of(port.address()), content))
+                "1",
+                Set.of(),
+                new Refusals(new TextMetrics()));
+        assertThatThrownBy(() -> ClientPort.start(List.of(new ClientPort.Address(port.address(), true, null)), content))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(String.valueOf(port.address().getPort()));
     }

@@ -1,5 +1,7 @@
 package io.mandate.server.http;
 
+import static io.mandate.testkit.Eventually.eventually;
+
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -13,6 +15,7 @@ import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -25,6 +28,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,6 +50,7 @@ final class PortFixture implements AutoCloseable {
     /** The open streams. */
     final BlockingQueue<StreamObserver<WatchResponse>> streams = new LinkedBlockingQueue<>();
 
+    final TextMetrics textMetrics = new TextMetrics();
     final ClientPort port;
     private final List<Runnable> clients = new ArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
@@ -59,20 +64,30 @@ final class PortFixture implements AutoCloseable {
     }
 
     PortFixture(PortLimits limits, int groups) throws IOException {
+        this(limits, groups, Set.of("*"));
+    }
+
+    PortFixture(PortLimits limits, int groups, Set<String> origins) throws IOException {
         while (replicas.size() < groups) {
             replicas.add(new HealthyReplica());
         }
         port = ClientPort.start(
-                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
+                List.of(new ClientPort.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, null)),
                 new ClientPort.Content(
                         List.of(new CountingKv().bindService(), new IdleWatch().bindService()),
                         replicas,
                         metrics,
-                        new TextMetrics(),
+                        textMetrics,
                         MESSAGE_BYTES_MAX,
                         "3.5.30",
-                        "1.2.3"),
+                        "1.2.3",
+                        origins,
+                        new Refusals(textMetrics)),
                 limits);
+    }
+
+    void awaitRefusal(String reason) {
+        eventually("one refusal", textMetrics::text, text -> text.contains("{reason=\"" + reason + "\"} 1"));
     }
 
     InetSocketAddress address() {

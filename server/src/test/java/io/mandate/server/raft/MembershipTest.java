@@ -166,6 +166,7 @@ class MembershipTest {
                         own.dataDirectory(),
                         true,
                         own.settings(),
+                        "http",
                         null);
                 assertThatThrownBy(() -> new RaftHost(copied))
                         .isInstanceOf(IdentityException.class)

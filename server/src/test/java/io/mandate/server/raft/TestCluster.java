@@ -1,6 +1,5 @@
 package io.mandate.server.raft;
 
-import java.util.stream.IntStream;
 import static io.mandate.testkit.Eventually.eventually;
 import static java.util.Objects.requireNonNull;
 
@@ -27,6 +26,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Replicas of one cluster in this JVM, on loopback and in temporary directories. */
@@ -75,29 +75,35 @@ final class TestCluster implements AutoCloseable {
                 directory.resolve(dataDirectory),
                 joinExisting,
                 new RaftSettings(groupCount, 100, electionTimeoutMillis, snapshotCommands, 3 << 19),
+                "http",
                 null);
     }
 
     /** Returns when all follow one leader in each group: a member that has not heard of it yet may still depose it. */
-TestCluster startAll() {
+    TestCluster startAll() {
         peers.keySet().forEach(id -> start(id, false));
-IntStream.range(0, groups).forEach(group -> eventually("all members to follow one leader of group " + group, () -> agreeOnLeader(group)));
+        IntStream.range(0, groups)
+                .forEach(group ->
+                        eventually("all members to follow one leader of group " + group, () -> agreeOnLeader(group)));
         return this;
     }
 
     private boolean agreeOnLeader(int group) {
-ReplicaStatus first = all(group).get(0).status();
-return first.hasLeader() && all(group).stream().map(RaftReplica::status).allMatch(status -> status.leaderId() == first.leaderId() && status.term() == first.term());
-}
+        ReplicaStatus first = all(group).get(0).status();
+        return first.hasLeader()
+                && all(group).stream()
+                        .map(RaftReplica::status)
+                        .allMatch(status -> status.leaderId() == first.leaderId() && status.term() == first.term());
+    }
 
-/** Gives a new address to a member, or to a node that is none yet; returns its peer URL. */
+    /** Gives a new address to a member, or to a node that is none yet; returns its peer URL. */
     String prepare(long id) {
         try {
             peers.put(id, new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one()));
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }
-        return ClusterMember.peerUrl(requireNonNull(peers.get(id)));
+        return options(id, false).peerUrl(requireNonNull(peers.get(id)));
     }
 
     RaftHost start(long id, boolean joinExisting) {

@@ -3,10 +3,14 @@ package io.mandate.server.etcd.call;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.RequestRules;
+import io.mandate.server.meter.GoNames;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicationException;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +37,19 @@ public final class EtcdErrors {
     public static final Status PEER_URLS_INVALID = invalid("given member URLs are invalid");
     public static final Status AUTH_NOT_ENABLED =
             Status.FAILED_PRECONDITION.withDescription("etcdserver: authentication is not enabled");
+
+    public static final Status AUTH_FAILED = invalid("authentication failed, invalid user ID or password");
+    public static final Status NO_PASSWORD_USER =
+            Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
+    public static final Status PASSWORD_TOO_LONG =
+            Status.UNKNOWN.withDescription("bcrypt: password length exceeds 72 bytes");
+    public static final Status VERIFY_ONLY =
+            Status.UNKNOWN.withDescription("auth: token signing attempted with verify-only key");
+    public static final Status LOGIN_THROTTLED = Status.RESOURCE_EXHAUSTED.withDescription(
+            "mandate: too many failed logins of this user or from this address: try again in a minute");
+    static final Status INVALID_TOKEN = Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
+    static final Status OLD_AUTH_REVISION = invalid("revision of auth store is old");
+    static final Status PERMISSION_DENIED = Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied");
 
     /** etcd's code on the wire is UNKNOWN; clients match on the text. */
     public static final Status TOO_MANY_REQUESTS = Status.UNKNOWN.withDescription("etcdserver: too many requests");
@@ -68,6 +85,23 @@ public final class EtcdErrors {
                         "mandate: the response to this request id is no longer kept, so the request was not "
                                 + "applied now: read the keys to see whether it was applied before");
             case STALE_TERM -> Status.UNAVAILABLE.withDescription("etcdserver: leader changed");
+            case STALE_AUTH -> OLD_AUTH_REVISION;
+            case NO_ROOT_USER -> precondition("root user does not exist");
+            case NO_ROOT_ROLE -> precondition("root user does not have root role");
+            case USER_NAME_EMPTY -> invalid("user name is empty");
+            case USER_EXISTS -> precondition("user name already exists");
+            case USER_NOT_FOUND -> precondition("user name not found");
+            case ROLE_NAME_EMPTY -> invalid("role name is empty");
+            case ROLE_EXISTS -> precondition("role name already exists");
+            case ROLE_NOT_FOUND -> precondition("role name not found");
+            case ROLE_NOT_GRANTED -> precondition("role is not granted to the user");
+            case PERMISSION_NOT_GIVEN -> invalid("permission not given");
+            case PERMISSION_NOT_GRANTED -> precondition("permission is not granted to the role");
+            case INVALID_AUTH_CHANGE -> invalid("invalid auth management");
+            case AUTH_LIMIT ->
+                Status.FAILED_PRECONDITION.withDescription("mandate: the limits are " + AuthState.NAME_CHARS_MAX
+                        + " characters in a name, " + AuthState.NAMES_MAX + " users or roles, and "
+                        + AuthState.GRANTS_MAX + " grants to each: shorten the name, or remove some");
         };
     }
 
@@ -101,7 +135,21 @@ public final class EtcdErrors {
         return Status.UNAVAILABLE.withDescription("etcdserver: " + text);
     }
 
-    /** The status of a failure; an unexpected one is INTERNAL, with its text. */
+    /** etcd refuses defragmentation, hashes and snapshots with the errors of its package auth, which have no code. */
+    public static Status withoutCode(Status refusal) {
+        String text = String.valueOf(refusal.getDescription());
+        return refusal.getCode() == Status.Code.UNAVAILABLE || refusal.equals(OLD_AUTH_REVISION)
+                ? refusal
+                : Status.UNKNOWN.withDescription(
+                        text.replace("etcdserver:", "auth:").replace("name not found", "not found"));
+    }
+
+    /** A status as Go prints it: etcd's clients compare the reason of a canceled watch with that. */
+    public static String asGoError(Status status) {
+        return "rpc error: code = " + GoNames.of(status.getCode().name()) + " desc = " + status.getDescription();
+    }
+
+    /** The status of a failure. An unexpected one is logged, and the client learns nothing of it. */
     public static Status of(Throwable failure) {
         Throwable cause = ReplicationException.causeOf(failure);
         if (cause instanceof ReplicationException known) {
@@ -113,7 +161,12 @@ public final class EtcdErrors {
         if (cause instanceof CancellationException) {
             return Status.CANCELLED.withDescription("etcdserver: request canceled");
         }
-        LOG.error("request-failed cause=\"{}\"", cause, cause);
-        return Status.INTERNAL.withDescription("mandate: " + cause).withCause(cause);
+        if (cause instanceof RejectedExecutionException) {
+            return TOO_MANY_REQUESTS;
+        }
+        LOG.error("request-failed cause={}", Quoted.of(cause), cause);
+        return Status.INTERNAL
+                .withDescription("mandate: the request has failed; the log of the node says why")
+                .withCause(cause);
     }
 }

@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.mandate.etcdapi.AuthGrpc;
 import io.mandate.keyspace.api.Request.RequestId;
 import io.mandate.server.etcd.GroupDispatch;
 import io.mandate.server.raft.Replica;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code hasleader: true} (etcd): the call fails while there is no leader, instead of waiting.
+ *   <li>{@code token} or {@code authorization} (etcd): see {@link Credentials}.
  *   <li>{@code mandate-request-id: LEASE/SEQUENCE}: apply this command once, however often it is sent; the lease, in
  *       hexadecimal, is the client session.
  *   <li>{@code mandate-lease-ttl-millis: N}: the time to live of a granted lease in milliseconds, instead of the
@@ -44,6 +46,7 @@ public final class RequestMetadata implements ServerInterceptor {
     private static final Context.Key<Boolean> REQUIRES_LEADER = Context.key("requires-leader");
     private static final Context.Key<RequestId> ID = Context.key("request-id");
     private static final Context.Key<Long> TTL = Context.key("lease-ttl-millis");
+    private static final Context.Key<Credentials> CREDENTIALS = Context.keyWithDefault("credentials", Credentials.NONE);
 
     private final Replica replica;
     private final String groups;
@@ -58,8 +61,12 @@ public final class RequestMetadata implements ServerInterceptor {
         this.groups = Integer.toString(groups);
     }
 
-    private static Metadata.Key<String> key(String name) {
+    static Metadata.Key<String> key(String name) {
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    public static Credentials credentials() {
+        return CREDENTIALS.get();
     }
 
     static boolean requiresLeader() {
@@ -78,7 +85,10 @@ public final class RequestMetadata implements ServerInterceptor {
     @Override
     public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(
             ServerCall<ReqT, RespT> call, Metadata metadata, ServerCallHandler<ReqT, RespT> next) {
-        Context context = Context.current();
+        if (replica.keyspace().isRecovering()) {
+            return refuse(call, EtcdErrors.NO_LEADER); // the first leader finishes the recovery
+        }
+        Context context = withCredentials(call, metadata);
         if ("true".equals(metadata.get(HAS_LEADER))) {
             if (!replica.status().hasLeader()) {
                 return refuse(call, EtcdErrors.NO_LEADER);
@@ -112,6 +122,16 @@ public final class RequestMetadata implements ServerInterceptor {
         return context == Context.current()
                 ? next.startCall(identified, metadata)
                 : Contexts.interceptCall(context, identified, metadata, next);
+    }
+
+    /** A call without credentials needs no context of its own, but for a login, which is throttled by its address. */
+    private static Context withCredentials(ServerCall<?, ?> call, Metadata metadata) {
+        Credentials credentials = Credentials.of(call, metadata);
+        return credentials.areEmpty()
+                        && !AuthGrpc.SERVICE_NAME.equals(
+                                call.getMethodDescriptor().getServiceName())
+                ? Context.current()
+                : Context.current().withValue(CREDENTIALS, credentials);
     }
 
     private <ReqT, RespT> ServerCall<ReqT, RespT> withMandateHeaders(ServerCall<ReqT, RespT> call) {

@@ -20,7 +20,7 @@ public final class UnaryResponses {
             try {
                 responses.onNext(translate.apply(value));
                 responses.onCompleted();
-            } catch (RuntimeException failed) {
+            } catch (RuntimeException | OutOfMemoryError failed) {
                 responses.onError(EtcdErrors.of(failed).asRuntimeException());
             }
         });

@@ -17,8 +17,10 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
+import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.ResponseTranslation;
 import io.mandate.server.etcd.call.SpaceQuota;
 import io.mandate.server.etcd.call.UnaryResponses;
@@ -38,6 +40,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private static final int INLINE_RESPONSE_KEY_VALUES_MAX = 16;
 
     private final Replica replica;
+    private final AccessControl access;
     private final Headers headers;
     private final RequestTranslation translation;
     private final SpaceQuota quota;
@@ -53,6 +56,7 @@ public final class KvService extends KVGrpc.KVImplBase {
      */
     public KvService(
             Replica replica,
+            AccessControl access,
             Headers headers,
             RequestTranslation translation,
             SpaceQuota quota,
@@ -60,6 +64,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             PhysicalCompaction physicalCompaction,
             OperationCount reads) {
         this.replica = replica;
+        this.access = access;
         this.headers = headers;
         this.translation = translation;
         this.quota = quota;
@@ -161,6 +166,11 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private CompletableFuture<Outcome> read(boolean serializable, TxnOperation operation, Supplier<Outcome> read) {
+        return access.caller(replica).read(Requirement.of(operation), () -> readLocally(serializable, operation, read));
+    }
+
+    private CompletableFuture<Outcome> readLocally(
+            boolean serializable, TxnOperation operation, Supplier<Outcome> read) {
         Executor executor = replica.keyspace().isSmall(operation) ? Runnable::run : largeReads;
         CompletableFuture<Void> ready = serializable ? CompletableFuture.completedFuture(null) : replica.readBarrier();
         return ready.thenApplyAsync(
@@ -179,7 +189,8 @@ public final class KvService extends KVGrpc.KVImplBase {
      */
     private CompletableFuture<Outcome> propose(Command command, boolean growsData) {
         Request request = new Request(command, RequestMetadata.requestId());
-        CompletableFuture<Outcome> written = growsData ? quota.propose(request) : replica.propose(request);
+        CompletableFuture<Outcome> written =
+                access.caller(replica).propose(request, growsData ? quota::propose : replica::propose);
         return written.thenCompose(outcome -> keyValues(outcome) <= INLINE_RESPONSE_KEY_VALUES_MAX
                 ? written
                 : CompletableFuture.supplyAsync(() -> outcome, largeReads));

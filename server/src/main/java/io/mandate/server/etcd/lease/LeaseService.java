@@ -18,10 +18,13 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
+import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
+import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.ResponseTranslation;
 import io.mandate.server.etcd.call.SpaceQuota;
 import io.mandate.server.etcd.call.UnaryResponses;
@@ -45,6 +48,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     private final Replica replica;
     private final LeaseKeeper keeper;
+    private final AccessControl access;
     private final Headers headers;
     private final SpaceQuota quota;
     private final RequireLeaderStreams requireLeaderStreams;
@@ -58,12 +62,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public LeaseService(
             Replica replica,
             LeaseKeeper keeper,
+            AccessControl access,
             Headers headers,
             SpaceQuota quota,
             RequireLeaderStreams requireLeaderStreams,
             Executor largeReads) {
         this.replica = replica;
         this.keeper = keeper;
+        this.access = access;
         this.headers = headers;
         this.quota = quota;
         this.requireLeaderStreams = requireLeaderStreams;
@@ -73,13 +79,15 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> responses) {
         if (Math.max(request.getTTL(), RequestMetadata.leaseTtlMillis().orElse(0) / 1000) > TTL_SECONDS_MAX) {
-            responses.onError(EtcdErrors.TTL_TOO_LARGE.asRuntimeException());
+            UnaryResponses.send(access.caller(replica).authorize(Requirement.ANY_USER), responses, version -> {
+                throw EtcdErrors.TTL_TOO_LARGE.asRuntimeException();
+            });
             return;
         }
         long leaseId = request.getID() == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : request.getID();
         long ttlMillis = RequestMetadata.leaseTtlMillis().orElse(Math.max(request.getTTL(), TTL_SECONDS_MIN) * 1000);
         Request grant = new Request(new Command.LeaseGrant(leaseId, ttlMillis), RequestMetadata.requestId());
-        UnaryResponses.send(quota.propose(grant), responses, outcome -> {
+        UnaryResponses.send(access.caller(replica).propose(grant, quota::propose), responses, outcome -> {
             Outcome.Granted granted = UnaryResponses.expect(outcome, Outcome.Granted.class);
             return LeaseGrantResponse.newBuilder()
                     .setHeader(headers.at(granted.revision()))
@@ -97,7 +105,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> responses) {
         Request revoke = new Request(new Command.LeaseRevoke(request.getID()), RequestMetadata.requestId());
         UnaryResponses.send(
-                replica.propose(revoke),
+                access.caller(replica).propose(revoke, replica::propose),
                 responses,
                 outcome -> LeaseRevokeResponse.newBuilder()
                         .setHeader(headers.at(UnaryResponses.expect(outcome, Outcome.Done.class)
@@ -107,14 +115,18 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> responses) {
-        KeepAliveCall call =
-                new KeepAliveCall((ServerCallStreamObserver<LeaseKeepAliveResponse>) responses, this::keepAlive).open();
+        Caller caller = access.caller(replica);
+        KeepAliveCall call = new KeepAliveCall(
+                        (ServerCallStreamObserver<LeaseKeepAliveResponse>) responses,
+                        request -> keepAlive(caller, request))
+                .open();
         requireLeaderStreams.add(call);
         return call;
     }
 
-    private CompletableFuture<LeaseKeepAliveResponse> keepAlive(LeaseKeepAliveRequest request) {
-        return keeper.renew(request.getID())
+    private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, LeaseKeepAliveRequest request) {
+        return caller.authorize(Requirement.renewLease(request.getID()))
+                .thenCompose(version -> keeper.renew(request.getID()))
                 .thenApply(time -> LeaseKeepAliveResponse.newBuilder()
                         .setHeader(headers.now())
                         .setID(request.getID())
@@ -124,13 +136,24 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> responses) {
+        Caller caller = access.caller(replica);
+        CompletableFuture<LeaseTimeToLiveResponse> found = caller.read(Requirement.ANY_USER, () -> timeToLive(request));
+        // The keys in the response count, whichever the lease has by now.
+        UnaryResponses.send(
+                found.thenCompose(response -> caller.authorize(Requirement.readAll(response.getKeysList()))
+                        .thenApply(version -> response)),
+                responses,
+                response -> response);
+    }
+
+    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
         CompletableFuture<LeaseTime> time = keeper.timeToLive(request.getID());
         // The keys are read on this node, which must have caught up with the leader's answer.
         CompletableFuture<LeaseTime> caughtUp = request.getKeys()
                 ? time.thenCombine(replica.readBarrier(), (found, read) -> found)
                         .thenApplyAsync(found -> found, largeReads)
                 : time;
-        UnaryResponses.send(caughtUp, responses, found -> {
+        return caughtUp.thenApply(found -> {
             LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                     .setHeader(headers.now())
                     .setID(request.getID())
@@ -151,7 +174,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
      */
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> responses) {
-        CompletableFuture<Void> caughtUp = replica.readBarrier().thenRunAsync(() -> {}, largeReads);
+        Caller caller = access.caller(replica);
+        CompletableFuture<Long> caughtUp = caller.read(Requirement.ANY_USER, replica::readBarrier)
+                .thenApplyAsync(read -> caller.check(Requirement.LIST_LEASES), largeReads);
         UnaryResponses.send(caughtUp, responses, read -> {
             LeaseLeasesResponse.Builder response =
                     LeaseLeasesResponse.newBuilder().setHeader(headers.now());

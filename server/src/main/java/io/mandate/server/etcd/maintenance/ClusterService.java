@@ -14,8 +14,10 @@ import io.mandate.etcdapi.MemberRemoveResponse;
 import io.mandate.etcdapi.MemberUpdateRequest;
 import io.mandate.etcdapi.MemberUpdateResponse;
 import io.mandate.etcdapi.ResponseHeader;
+import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.UnaryResponses;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.ClusterMembers;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final Replica groupZero;
     private final ClusterMembers members;
+    private final AccessControl access;
     private final Headers headers;
 
     /**
@@ -43,9 +46,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
      *
      * @param groupZero the replica of group 0, whichever group this service belongs to
      */
-    public ClusterService(Replica groupZero, ClusterMembers members, Headers headers) {
+    public ClusterService(Replica groupZero, ClusterMembers members, AccessControl access, Headers headers) {
         this.groupZero = groupZero;
         this.members = members;
+        this.access = access;
         this.headers = headers;
     }
 
@@ -75,8 +79,12 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> responses) {
-        CompletableFuture<Void> ready =
-                request.getLinearizable() ? groupZero.readBarrier() : CompletableFuture.completedFuture(null);
+        CompletableFuture<Void> ready = access.caller(groupZero)
+                .read(
+                        Requirement.ANY_USER,
+                        () -> request.getLinearizable()
+                                ? groupZero.readBarrier()
+                                : CompletableFuture.completedFuture(null));
         UnaryResponses.send(
                 ready,
                 responses,
@@ -88,8 +96,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> responses) {
-        CompletableFuture<MemberRequest> change =
-                onlyUrl(request.getPeerURLsList()).thenApply(url -> MemberRequest.add(url, request.getIsLearner()));
+        CompletableFuture<MemberRequest> change = asRoot().thenCompose(version -> onlyUrl(request.getPeerURLsList()))
+                .thenApply(url -> MemberRequest.add(url, request.getIsLearner()));
         UnaryResponses.send(change.thenCompose(members::change), responses, changed -> {
             long id = change.join().id();
             List<Member> all = wire(changed);
@@ -107,7 +115,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> responses) {
         UnaryResponses.send(
-                members.change(MemberRequest.remove(request.getID())),
+                asRoot().thenCompose(version -> members.change(MemberRequest.remove(request.getID()))),
                 responses,
                 changed -> MemberRemoveResponse.newBuilder()
                         .setHeader(header())
@@ -117,7 +125,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> responses) {
-        CompletableFuture<Members> change = onlyUrl(request.getPeerURLsList())
+        CompletableFuture<Members> change = asRoot().thenCompose(version -> onlyUrl(request.getPeerURLsList()))
                 .thenCompose(url -> members.change(MemberRequest.update(request.getID(), url)));
         UnaryResponses.send(
                 change,
@@ -131,7 +139,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> responses) {
         UnaryResponses.send(
-                members.change(MemberRequest.promote(request.getID())),
+                asRoot().thenCompose(version -> members.change(MemberRequest.promote(request.getID()))),
                 responses,
                 changed -> MemberPromoteResponse.newBuilder()
                         .setHeader(header())
@@ -139,10 +147,16 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .build());
     }
 
-    /** Mandate takes one peer URL per node, over plain HTTP as in the form that nodes are started with. */
-    private static CompletableFuture<String> onlyUrl(List<String> urls) {
-        return urls.size() == 1 && ClusterMember.isPeerUrl(urls.get(0))
+    /** Mandate takes one peer URL per node, with the scheme that all members have. */
+    private CompletableFuture<String> onlyUrl(List<String> urls) {
+        return urls.size() == 1
+                        && ClusterMember.isPeerUrl(urls.get(0))
+                        && urls.get(0).startsWith(members.peerScheme() + ":")
                 ? CompletableFuture.completedFuture(urls.get(0))
                 : CompletableFuture.failedFuture(EtcdErrors.PEER_URLS_INVALID.asRuntimeException());
+    }
+
+    private CompletableFuture<Long> asRoot() {
+        return access.caller(groupZero).authorizeLatest(Requirement.ROOT);
     }
 }

@@ -24,9 +24,12 @@ import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.Request;
+import io.mandate.server.backup.Backup;
+import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.UnaryResponses;
 import io.mandate.server.raft.ClusterMembers;
 import io.mandate.server.raft.Replica;
@@ -41,24 +44,50 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private static final long EMPTY_STORE_BYTES = 4 << 10;
 
     private final Replica replica;
+    private final List<Replica> groups;
     private final ClusterMembers members;
+    private final AccessControl access;
     private final Headers headers;
     private final Executor largeReads;
 
     /**
      * Creates the service.
      *
+     * @param groups the replicas of all groups, which a snapshot contains
      * @param largeReads the executor for hashes and snapshots
      */
-    public MaintenanceService(Replica replica, ClusterMembers members, Headers headers, Executor largeReads) {
+    public MaintenanceService(
+            Replica replica,
+            List<Replica> groups,
+            ClusterMembers members,
+            AccessControl access,
+            Headers headers,
+            Executor largeReads) {
         this.replica = replica;
+        this.groups = groups;
         this.members = members;
+        this.access = access;
         this.headers = headers;
         this.largeReads = largeReads;
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> responses) {
+        UnaryResponses.send(asRoot(), responses, version -> status());
+    }
+
+    /** By what this node knows, as in etcd: an operator needs these calls most when there is no majority. */
+    private CompletableFuture<Long> asRoot() {
+        return access.caller(replica).authorize(Requirement.ROOT);
+    }
+
+    private CompletableFuture<Long> asRootWithoutCode() {
+        return asRoot().exceptionally(refused -> {
+            throw EtcdErrors.withoutCode(EtcdErrors.of(refused)).asRuntimeException();
+        });
+    }
+
+    private StatusResponse status() {
         ReplicaStatus status = replica.status();
         Keyspace keyspace = replica.keyspace();
         StatusResponse.Builder response = StatusResponse.newBuilder()
@@ -77,8 +106,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         keyspace.alarms()
                 .forEach(alarm -> response.addErrors(
                         "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + wire(alarm.kind()) + " "));
-        responses.onNext(response.build());
-        responses.onCompleted();
+        return response.build();
     }
 
     private static AlarmType wire(Alarm.Kind kind) {
@@ -90,12 +118,17 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> responses) {
-        CompletableFuture<List<Alarm>> result = switch (request.getAction()) {
-            case GET -> replica.readBarrier().thenApply(read -> activeAlarms(request.getAlarm()));
-            case ACTIVATE -> set(requestedAlarms(request), true);
-            case DEACTIVATE -> replica.readBarrier().thenCompose(read -> set(requestedAndActive(request), false));
-            case UNRECOGNIZED -> CompletableFuture.failedFuture(EtcdErrors.UNKNOWN_ALARM_ACTION.asRuntimeException());
-        };
+        Requirement requirement =
+                request.getAction() == AlarmRequest.AlarmAction.GET ? Requirement.ANY_USER : Requirement.ROOT;
+        CompletableFuture<List<Alarm>> result = access.caller(replica)
+                .authorizeLatest(requirement)
+                .thenCompose(version -> switch (request.getAction()) {
+                    case GET -> CompletableFuture.completedFuture(activeAlarms(request.getAlarm()));
+                    case ACTIVATE -> set(requestedAlarms(request), true);
+                    case DEACTIVATE -> set(requestedAndActive(request), false);
+                    case UNRECOGNIZED ->
+                        CompletableFuture.failedFuture(EtcdErrors.UNKNOWN_ALARM_ACTION.asRuntimeException());
+                });
         UnaryResponses.send(result, responses, this::alarms);
     }
 
@@ -138,8 +171,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /** No effect: memory is released as history is removed. Succeeds, so that operators' scripts continue. */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> responses) {
-        responses.onNext(DefragmentResponse.getDefaultInstance());
-        responses.onCompleted();
+        UnaryResponses.send(asRootWithoutCode(), responses, version -> DefragmentResponse.getDefaultInstance());
     }
 
     @Override
@@ -166,9 +198,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                         .build());
     }
 
-    /** A refusal by the executor fails the future; {@code supplyAsync} would throw it. */
     private CompletableFuture<HashKv.Hashed> hashed(long revision) {
-        return CompletableFuture.completedFuture(revision).thenApplyAsync(this::hash, largeReads);
+        return asRootWithoutCode().thenApplyAsync(version -> hash(revision), largeReads);
     }
 
     private HashKv.Hashed hash(long revision) {
@@ -182,7 +213,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> responses) {
         UnaryResponses.send(
-                replica.moveLeader(request.getTargetID()),
+                asRoot().thenCompose(version -> replica.moveLeader(request.getTargetID())),
                 responses,
                 moved ->
                         MoveLeaderResponse.newBuilder().setHeader(headers.at(0)).build());
@@ -192,6 +223,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> responses) {
         ServerCallStreamObserver<SnapshotResponse> stream = (ServerCallStreamObserver<SnapshotResponse>) responses;
         SnapshotCall call = new SnapshotCall(stream, largeReads);
-        replica.snapshot().whenComplete(call::start);
+        asRootWithoutCode().thenCompose(version -> Backup.captureLatest(groups)).whenComplete(call::start);
     }
 }

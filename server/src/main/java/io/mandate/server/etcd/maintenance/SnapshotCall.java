@@ -5,33 +5,33 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mandate.etcdapi.SnapshotResponse;
-import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.backup.Backup;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.EtcdErrors;
+import io.mandate.server.files.DiskFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Sends one snapshot to a client: the keyspace's snapshot format, padded with zeros to whole blocks of 512 bytes, and
- * as the last message the SHA-256 of all that, by which etcdctl verifies the file. The snapshot is first written to a
- * temporary file, because its length is sent ahead and a slow client must not delay the removal of history. Sent only
- * as fast as the client reads.
+ * Sends one snapshot to a client: a {@link Backup}, with its digest as the last message. The snapshot is first written
+ * to a temporary file, because its length is sent ahead and a slow client must not delay the removal of history. Sent
+ * only as fast as the client reads.
  *
  * <p>Messages are sent under the lock. The file is written without it, so that a client's cancellation takes effect at
  * once.
  */
 final class SnapshotCall {
-    private static final int BLOCK_BYTES = 512;
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotCall.class);
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final ServerCallStreamObserver<SnapshotResponse> responses;
@@ -50,7 +50,7 @@ final class SnapshotCall {
         responses.setOnCancelHandler(this::end);
     }
 
-    void start(@Nullable KeyspaceSnapshot snapshot, @Nullable Throwable failure) {
+    void start(@Nullable Backup snapshot, @Nullable Throwable failure) {
         if (snapshot == null) {
             fail(failure == null ? new AssertionError("neither a snapshot nor a failure") : failure);
             return;
@@ -79,7 +79,7 @@ final class SnapshotCall {
         }
     }
 
-    private void spool(KeyspaceSnapshot snapshot) {
+    private void spool(Backup snapshot) {
         try (snapshot) {
             Path path = Files.createTempFile("mandate-backup", ".tmp");
             FileChannel file = FileChannel.open(
@@ -91,39 +91,22 @@ final class SnapshotCall {
                 throw failed;
             }
         } catch (IOException failed) {
+            LOG.error(
+                    "backup-failed directory={} cause=\"{}\"",
+                    System.getProperty("java.io.tmpdir"),
+                    DiskFault.reason(failed));
             throw Status.INTERNAL
-                    .withDescription("mandate: cannot write the snapshot to a file in the temporary directory "
-                            + System.getProperty("java.io.tmpdir") + ": " + failed.getMessage()
-                            + "; free space there, or name another one by the system property java.io.tmpdir")
+                    .withDescription("mandate: cannot write the snapshot to the node's temporary directory"
+                            + ": free space there, or name another one by the system property java.io.tmpdir")
                     .asRuntimeException();
         }
         send();
     }
 
-    private SpooledSnapshot write(KeyspaceSnapshot snapshot, FileChannel file) throws IOException {
-        MessageDigest digest = sha256();
-        for (Optional<byte[]> chunk = snapshot.nextChunk(); chunk.isPresent(); chunk = snapshot.nextChunk()) {
-            append(file, digest, chunk.get());
-        }
-        append(file, digest, new byte[(int) (-file.size() & (BLOCK_BYTES - 1))]);
+    private SpooledSnapshot write(Backup snapshot, FileChannel file) throws IOException {
+        ByteString digest = ByteString.copyFrom(snapshot.writeTo(Channels.newOutputStream(file)));
         file.position(0);
-        return new SpooledSnapshot(file, file.size(), ByteString.copyFrom(digest.digest()));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError("every Java platform has SHA-256", impossible);
-        }
-    }
-
-    private static void append(FileChannel file, MessageDigest digest, byte[] bytes) throws IOException {
-        digest.update(bytes);
-        ByteBuffer source = ByteBuffer.wrap(bytes);
-        while (source.hasRemaining()) {
-            file.write(source);
-        }
+        return new SpooledSnapshot(file, file.size() - digest.size(), digest);
     }
 
     private synchronized void start(SpooledSnapshot written) throws IOException {

@@ -20,6 +20,8 @@ import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.ResponseTranslation;
@@ -39,10 +41,11 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private static final String NOT_LEADER = "election: not leader";
     private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
 
-    private final Recipes recipes;
+    private final SpaceQuota quota;
     private final PredecessorWatch predecessors;
     private final Replica replica;
     private final WatchHub hub;
+    private final AccessControl access;
     private final Headers headers;
     private final RequireLeaderStreams requireLeaderStreams;
     private final WaitingCalls waiting = new WaitingCalls(WaitingCalls.MAX);
@@ -50,13 +53,15 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public ElectionService(
             Replica replica,
             WatchHub hub,
+            AccessControl access,
             Headers headers,
             SpaceQuota quota,
             RequireLeaderStreams requireLeaderStreams) {
-        this.recipes = new Recipes(replica, quota);
+        this.quota = quota;
         this.predecessors = new PredecessorWatch(replica, hub);
         this.replica = replica;
         this.hub = hub;
+        this.access = access;
         this.headers = headers;
         this.requireLeaderStreams = requireLeaderStreams;
     }
@@ -82,19 +87,20 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         if (!waiting.admit(elected)) {
             return;
         }
-        recipes.lease(request.getLease())
-                .thenCompose(leaseId -> createCandidacy(request, leaseId))
+        Recipes recipes = recipes();
+        recipes.leaseFor(RecipeKeys.all(request.getName()), request.getLease())
+                .thenCompose(leaseId -> createCandidacy(recipes, request, leaseId))
                 .whenComplete((candidacy, failure) -> {
                     if (failure != null) {
                         elected.completeExceptionally(failure);
                     } else {
-                        awaitLeadership(request.getName(), candidacy, elected);
+                        awaitLeadership(recipes, request.getName(), candidacy, elected);
                     }
                 });
     }
 
     /** Creates the candidate's key. An existing key keeps its position in the queue and gets the new value. */
-    private CompletableFuture<Candidacy> createCandidacy(CampaignRequest request, long leaseId) {
+    private CompletableFuture<Candidacy> createCandidacy(Recipes recipes, CampaignRequest request, long leaseId) {
         Bytes key = RecipeKeys.of(request.getName(), leaseId);
         TxnOperation.Put put =
                 new TxnOperation.Put(key, Bytes.owning(request.getValue().toByteArray()), leaseId, false, false, false);
@@ -111,17 +117,18 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             Candidacy existing = new Candidacy(key, leaseId, present.createRevision(), decided.revision());
             return present.value().equals(put.value())
                     ? CompletableFuture.completedFuture(existing)
-                    : proclaim(key, existing.createRevision, put).thenApply(proclaimed -> existing);
+                    : proclaim(recipes, key, existing.createRevision, put).thenApply(proclaimed -> existing);
         });
     }
 
-    private void awaitLeadership(ByteString name, Candidacy candidacy, CompletableFuture<Candidacy> elected) {
+    private void awaitLeadership(
+            Recipes recipes, ByteString name, Candidacy candidacy, CompletableFuture<Candidacy> elected) {
         CompletableFuture<Void> predecessorsDeleted =
                 predecessors.allDeleted(RecipeKeys.all(name), candidacy.createRevision);
         elected.whenComplete((done, failure) -> {
             predecessorsDeleted.cancel(false);
             if (elected.isCancelled()) {
-                resign(candidacy.key, candidacy.createRevision);
+                recipes.leaveQueue(candidacy.key, candidacy.createRevision);
             }
         });
         predecessorsDeleted
@@ -140,7 +147,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 });
     }
 
-    private CompletableFuture<Outcome.Decided> proclaim(Bytes key, long createRevision, TxnOperation.Put put) {
+    private CompletableFuture<Outcome.Decided> proclaim(
+            Recipes recipes, Bytes key, long createRevision, TxnOperation.Put put) {
         return recipes.write(Recipes.ifCreatedAt(key, createRevision, List.of(put), List.of()))
                 .thenApply(decided -> {
                     if (!decided.succeeded()) {
@@ -151,9 +159,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     private CompletableFuture<Outcome.Decided> resign(Bytes key, long createRevision) {
-        TxnOperation delete = new TxnOperation.DeleteRange(KeyRange.single(key), false);
-        return recipes.delete(
-                Recipes.ifCreatedAt(key, createRevision, List.of(delete), List.of()), Outcome.Decided.class);
+        return recipes().delete(Recipes.deleteIfCreatedAt(key, createRevision), Outcome.Decided.class);
     }
 
     @Override
@@ -167,7 +173,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         TxnOperation.Put put = new TxnOperation.Put(
                 key, Bytes.owning(request.getValue().toByteArray()), leader.getLease(), false, false, false);
         Recipes.send(
-                proclaim(key, leader.getRev(), put),
+                proclaim(recipes(), key, leader.getRev(), put),
                 responses,
                 decided -> ProclaimResponse.newBuilder()
                         .setHeader(headers.at(decided.revision()))
@@ -192,7 +198,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
         Recipes.send(
-                recipes.read(Recipes.firstCreated(RecipeKeys.all(request.getName())))
+                recipes()
+                        .read(Recipes.firstCreated(RecipeKeys.all(request.getName())))
                         .thenApply(found -> {
                             if (found.keyValues().isEmpty()) {
                                 throw Recipes.unknown(NO_LEADER);
@@ -213,10 +220,11 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> responses) {
         KeyRange keys = RecipeKeys.all(request.getName());
+        Caller caller = access.caller(replica);
         ObserveCall observation = new ObserveCall(
-                (ServerCallStreamObserver<LeaderResponse>) responses, replica, hub, this::leaderAt, keys);
+                (ServerCallStreamObserver<LeaderResponse>) responses, replica, caller, hub, this::leaderAt, keys);
         requireLeaderStreams.add(observation);
-        recipes.read(Recipes.firstCreated(keys)).whenComplete((found, failure) -> {
+        new Recipes(replica, quota, caller).read(Recipes.firstCreated(keys)).whenComplete((found, failure) -> {
             if (failure != null) {
                 observation.fail(Status.fromThrowable(Recipes.toUnknown(failure)));
             } else {
@@ -227,5 +235,9 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private static ByteString wire(@Nullable Bytes bytes) {
         return bytes == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(bytes.sharedArray());
+    }
+
+    private Recipes recipes() {
+        return new Recipes(replica, quota, access.caller(replica));
     }
 }

@@ -14,6 +14,7 @@ import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.RequestRules;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.SpaceQuota;
@@ -29,14 +30,18 @@ import java.util.concurrent.CompletableFuture;
 public final class LockService extends LockGrpc.LockImplBase {
     private static final String SESSION_EXPIRED = "mutex: session is expired";
 
-    private final Recipes recipes;
+    private final SpaceQuota quota;
+    private final Replica replica;
     private final PredecessorWatch predecessors;
+    private final AccessControl access;
     private final Headers headers;
     private final WaitingCalls waiting = new WaitingCalls(WaitingCalls.MAX);
 
-    public LockService(Replica replica, WatchHub hub, Headers headers, SpaceQuota quota) {
-        this.recipes = new Recipes(replica, quota);
+    public LockService(Replica replica, WatchHub hub, AccessControl access, Headers headers, SpaceQuota quota) {
+        this.quota = quota;
+        this.replica = replica;
         this.predecessors = new PredecessorWatch(replica, hub);
+        this.access = access;
         this.headers = headers;
     }
 
@@ -57,13 +62,14 @@ public final class LockService extends LockGrpc.LockImplBase {
             return;
         }
         KeyRange queue = RecipeKeys.all(request.getName());
-        recipes.lease(request.getLease())
-                .thenCompose(leaseId -> joinQueue(queue, RecipeKeys.of(request.getName(), leaseId), leaseId))
+        Recipes recipes = recipes();
+        recipes.leaseFor(queue, request.getLease())
+                .thenCompose(leaseId -> joinQueue(recipes, queue, RecipeKeys.of(request.getName(), leaseId), leaseId))
                 .whenComplete((waiter, failure) -> {
                     if (failure != null) {
                         held.completeExceptionally(failure);
                     } else {
-                        awaitLock(queue, waiter, held);
+                        awaitLock(recipes, queue, waiter, held);
                     }
                 });
     }
@@ -75,7 +81,7 @@ public final class LockService extends LockGrpc.LockImplBase {
      */
     private record Waiter(Bytes key, long createRevision, long revision, boolean first) {}
 
-    private CompletableFuture<Waiter> joinQueue(KeyRange queue, Bytes key, long leaseId) {
+    private CompletableFuture<Waiter> joinQueue(Recipes recipes, KeyRange queue, Bytes key, long leaseId) {
         TxnOperation put = new TxnOperation.Put(key, Bytes.EMPTY, leaseId, false, false, false);
         TxnOperation own = TxnOperation.Range.latest(KeyRange.single(key));
         TxnOperation owner = Recipes.firstCreated(queue);
@@ -94,14 +100,14 @@ public final class LockService extends LockGrpc.LockImplBase {
                 });
     }
 
-    private void awaitLock(KeyRange queue, Waiter waiter, CompletableFuture<HeldLock> held) {
+    private void awaitLock(Recipes recipes, KeyRange queue, Waiter waiter, CompletableFuture<HeldLock> held) {
         CompletableFuture<Void> predecessorsDeleted = waiter.first
                 ? CompletableFuture.completedFuture(null)
                 : predecessors.allDeleted(queue, waiter.createRevision);
         held.whenComplete((done, failure) -> {
             predecessorsDeleted.cancel(false);
             if (held.isCancelled()) {
-                delete(waiter.key);
+                recipes.leaveQueue(waiter.key, waiter.createRevision);
             }
         });
         if (waiter.first) {
@@ -124,7 +130,7 @@ public final class LockService extends LockGrpc.LockImplBase {
     }
 
     private CompletableFuture<Outcome.Deleted> delete(Bytes key) {
-        return recipes.delete(new TxnOperation.DeleteRange(KeyRange.single(key), false), Outcome.Deleted.class);
+        return recipes().delete(new TxnOperation.DeleteRange(KeyRange.single(key), false), Outcome.Deleted.class);
     }
 
     @Override
@@ -140,5 +146,9 @@ public final class LockService extends LockGrpc.LockImplBase {
                 deleted -> UnlockResponse.newBuilder()
                         .setHeader(headers.at(deleted.revision()))
                         .build());
+    }
+
+    private Recipes recipes() {
+        return new Recipes(replica, quota, access.caller(replica));
     }
 }

@@ -9,6 +9,7 @@ import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.raft.Replica;
@@ -32,10 +33,12 @@ final class ObserveCall implements WatchSink, RequireLeaderStreams.Stream {
 
     private final ServerCallStreamObserver<LeaderResponse> responses;
     private final Replica replica;
+    private final Caller caller;
     private final ResponseFactory responseFactory;
     private final KeyRange candidates;
     private final WatchStream stream;
     private @Nullable Bytes leaderKey;
+    private volatile boolean started;
     private boolean ended;
 
     /**
@@ -44,20 +47,36 @@ final class ObserveCall implements WatchSink, RequireLeaderStreams.Stream {
     ObserveCall(
             ServerCallStreamObserver<LeaderResponse> responses,
             Replica replica,
+            Caller caller,
             WatchHub hub,
             ResponseFactory responseFactory,
             KeyRange candidates) {
         this.responses = responses;
         this.replica = replica;
+        this.caller = caller;
         this.responseFactory = responseFactory;
         this.candidates = candidates;
         this.stream = hub.open(this);
         responses.setOnCancelHandler(stream::close);
         responses.setOnReadyHandler(stream::resumed);
+        caller.onChange(() -> {
+            if (started) {
+                failUnlessAllowed();
+                stream.resumed();
+            }
+        });
+    }
+
+    private void failUnlessAllowed() {
+        Status refusal = caller.mayStillRead(candidates);
+        if (!refusal.isOk()) {
+            fail(Recipes.unknown(refusal.getDescription()).getStatus());
+        }
     }
 
     /** Sends the current leader, if any, and starts to watch. */
     void start(Outcome.Ranged now) {
+        started = true;
         publish(now.revision(), Recipes.first(now));
         if (!stream.create(0, new WatchSpec(candidates, now.revision() + 1, false, true, true, false))) {
             fail(EtcdErrors.TOO_MANY_REQUESTS);
@@ -68,6 +87,7 @@ final class ObserveCall implements WatchSink, RequireLeaderStreams.Stream {
     }
 
     private void publish(long revision, @Nullable KeyValue leader) {
+        failUnlessAllowed();
         leaderKey = leader == null ? null : leader.key();
         synchronized (this) {
             if (leader != null && !ended && !responses.isCancelled()) {
@@ -78,7 +98,7 @@ final class ObserveCall implements WatchSink, RequireLeaderStreams.Stream {
 
     @Override
     public boolean isReady() {
-        return responses.isReady();
+        return responses.isReady() && caller.isUpToDate();
     }
 
     @Override

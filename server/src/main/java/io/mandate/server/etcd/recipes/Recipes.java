@@ -12,7 +12,9 @@ import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
+import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.RetryingReadBarrier;
 import io.mandate.server.etcd.call.SpaceQuota;
 import io.mandate.server.etcd.call.UnaryResponses;
@@ -24,7 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shared by the election and the lock service. Their errors are all UNKNOWN with a text, as etcd's are. Thread-safe.
+ * What the election and the lock service do for one caller. Their errors are all UNKNOWN with a text, as etcd's are.
+ * Thread-safe.
  */
 final class Recipes {
     /** The time to live of a lease that is granted for a caller without one: etcd's. */
@@ -32,34 +35,50 @@ final class Recipes {
 
     private final Replica replica;
     private final SpaceQuota quota;
+    private final Caller caller;
     private final RetryingReadBarrier barrier;
 
-    Recipes(Replica replica, SpaceQuota quota) {
+    Recipes(Replica replica, SpaceQuota quota, Caller caller) {
+        this.caller = caller;
         this.replica = replica;
         this.quota = quota;
         this.barrier = new RetryingReadBarrier(replica);
     }
 
-    /** The caller's lease, or a new one if {@code leaseId} is 0. */
-    CompletableFuture<Long> lease(long leaseId) {
+    /** The caller's lease, or a new one if {@code leaseId} is 0, if the caller may read the queue. */
+    CompletableFuture<Long> leaseFor(KeyRange queue, long leaseId) {
+        return caller.authorize(Requirement.read(queue)).thenCompose(version -> lease(leaseId));
+    }
+
+    private CompletableFuture<Long> lease(long leaseId) {
         if (leaseId != 0) {
             return CompletableFuture.completedFuture(leaseId);
         }
         long newLeaseId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         return expect(
-                        quota.propose(Request.of(new Command.LeaseGrant(newLeaseId, LEASE_MILLIS))),
+                        caller.propose(Request.of(new Command.LeaseGrant(newLeaseId, LEASE_MILLIS)), quota::propose),
                         Outcome.Granted.class)
                 .thenApply(Outcome.Granted::leaseId);
     }
 
     /** Proposes a transaction that creates or changes a key; a refusal fails the future with etcd's text. */
     CompletableFuture<Outcome.Decided> write(TxnOperation.Txn txn) {
-        return expect(quota.propose(Request.of(txn)), Outcome.Decided.class);
+        return expect(caller.propose(Request.of(txn), quota::propose), Outcome.Decided.class);
     }
 
     /** Proposes a command that only deletes; a refusal fails the future with etcd's text. */
     <O extends Outcome> CompletableFuture<O> delete(Command command, Class<O> expected) {
-        return expect(replica.propose(Request.of(command)), expected);
+        return expect(caller.propose(Request.of(command), replica::propose), expected);
+    }
+
+    /** Takes the key of a caller that has gone out of the queue, also if its token has ended meanwhile. */
+    void leaveQueue(Bytes key, long createRevision) {
+        replica.propose(Request.of(deleteIfCreatedAt(key, createRevision)));
+    }
+
+    static TxnOperation.Txn deleteIfCreatedAt(Bytes key, long createRevision) {
+        return ifCreatedAt(
+                key, createRevision, List.of(new TxnOperation.DeleteRange(KeyRange.single(key), false)), List.of());
     }
 
     private static <O extends Outcome> CompletableFuture<O> expect(
@@ -68,13 +87,15 @@ final class Recipes {
     }
 
     CompletableFuture<Outcome.Ranged> read(TxnOperation.Range range) {
-        return replica.readBarrier()
-                .thenApply(read -> (Outcome.Ranged) replica.keyspace().range(range));
+        return caller.read(
+                Requirement.read(range.keys()),
+                () -> replica.readBarrier()
+                        .thenApply(read -> (Outcome.Ranged) replica.keyspace().range(range)));
     }
 
     /** Reads a caller's key when it is first in the queue, however long the store has no leader. */
-    CompletableFuture<Outcome.Ranged> readOwn(Bytes key, CompletableFuture<?> caller) {
-        return barrier.passed(caller).thenApply(read ->
+    CompletableFuture<Outcome.Ranged> readOwn(Bytes key, CompletableFuture<?> call) {
+        return barrier.passed(call).thenApply(read ->
                 (Outcome.Ranged) replica.keyspace().range(TxnOperation.Range.latest(KeyRange.single(key))));
     }
 

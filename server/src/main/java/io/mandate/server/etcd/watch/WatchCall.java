@@ -10,9 +10,11 @@ import io.mandate.etcdapi.WatchResponse;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.KeyRange;
+import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
+import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.ResponseTranslation;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.watch.WatchHub;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,11 +41,15 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     private final ServerCallStreamObserver<WatchResponse> responses;
     private final Replica replica;
+    private final Caller caller;
     private final Headers headers;
     private final int fragmentBytesMax;
 
-    /** The ids in use, each with whether its watcher requested fragments. */
-    private final Map<Long, Boolean> fragmentById = new ConcurrentHashMap<>();
+    /** The ids in use. */
+    private final Map<Long, Watched> watched = new ConcurrentHashMap<>();
+
+    /** @param revoked why the user may no longer read the keys; empty while they may */
+    private record Watched(KeyRange keys, boolean fragments, String revoked) {}
 
     private @Nullable WatchStream stream;
     private long nextId;
@@ -50,9 +57,14 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
     private boolean ended;
 
     WatchCall(
-            ServerCallStreamObserver<WatchResponse> responses, Replica replica, Headers headers, int fragmentBytesMax) {
+            ServerCallStreamObserver<WatchResponse> responses,
+            Replica replica,
+            Caller caller,
+            Headers headers,
+            int fragmentBytesMax) {
         this.responses = responses;
         this.replica = replica;
+        this.caller = caller;
         this.headers = headers;
         this.fragmentBytesMax = fragmentBytesMax;
     }
@@ -66,7 +78,25 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
             opened.resumed();
             requestNext();
         });
+        caller.onChange(() -> {
+            watched.forEach(this::isAllowed);
+            opened.resumed();
+        });
         responses.request(1);
+    }
+
+    /** Cancels a watcher whose user has lost the permission. It gets no further event, also if that comes back. */
+    private boolean isAllowed(long id, Watched watcher) {
+        if (!watcher.revoked.isEmpty()) {
+            return false;
+        }
+        Status refusal = caller.mayStillRead(watcher.keys);
+        if (!refusal.isOk()
+                && watched.replace(
+                        id, watcher, new Watched(watcher.keys, watcher.fragments, EtcdErrors.asGoError(refusal)))) {
+            Objects.requireNonNull(stream).cancel(id);
+        }
+        return refusal.isOk();
     }
 
     private void close() {
@@ -87,18 +117,25 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
     public void onNext(WatchRequest request) {
         WatchStream watches = Objects.requireNonNull(stream);
         switch (request.getRequestUnionCase()) {
-            case CREATE_REQUEST -> create(watches, request.getCreateRequest());
+            case CREATE_REQUEST -> {
+                authorizeAndCreate(watches, request.getCreateRequest()).whenComplete((done, failure) -> handled());
+                return;
+            }
             case CANCEL_REQUEST -> watches.cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> watches.requestProgress();
             case REQUESTUNION_NOT_SET -> {}
         }
+        handled();
+    }
+
+    private void handled() {
         synchronized (this) {
             requestPending = true;
         }
         requestNext();
     }
 
-    private void create(WatchStream watches, WatchCreateRequest request) {
+    private CompletableFuture<?> authorizeAndCreate(WatchStream watches, WatchCreateRequest request) {
         KeyRange keys = new KeyRange(
                 request.getKey().isEmpty()
                         ? Bytes.ZERO
@@ -106,23 +143,35 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
                 Bytes.owning(request.getRangeEnd().toByteArray()));
         if (request.getStartRevision() < 0) {
             refuse(String.valueOf(EtcdErrors.COMPACTED.getDescription()));
-            return;
+            return CompletableFuture.completedFuture(null);
         }
+        return caller.authorize(Requirement.read(keys)).whenComplete((version, failure) -> {
+            Status status = failure == null ? Status.OK : EtcdErrors.of(failure);
+            switch (status.getCode()) {
+                case OK -> create(watches, keys, request);
+                case UNAVAILABLE -> fail(status); // the client tries another node
+                default -> refuse(EtcdErrors.asGoError(status));
+            }
+        });
+    }
+
+    private void create(WatchStream watches, KeyRange keys, WatchCreateRequest request) {
         if (keys.isEmpty()) {
             refuse(EMPTY_RANGE);
             return;
         }
         long id = request.getWatchId();
         if (id == 0) {
-            while (fragmentById.containsKey(nextId)) {
+            while (watched.containsKey(nextId)) {
                 nextId++;
             }
             id = nextId++;
-        } else if (fragmentById.containsKey(id)) {
+        } else if (watched.containsKey(id)) {
             refuse(DUPLICATE_ID);
             return;
         }
-        fragmentById.put(id, request.getFragment());
+        Watched watcher = new Watched(keys, request.getFragment(), "");
+        watched.put(id, watcher);
         WatchSpec spec = new WatchSpec(
                 keys,
                 request.getStartRevision(),
@@ -131,10 +180,12 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
                 !request.getFiltersList().contains(FilterType.NODELETE),
                 request.getProgressNotify());
         if (!watches.create(id, spec)) {
-            fragmentById.remove(id);
+            watched.remove(id);
             refuse(EtcdErrors.TOO_MANY_REQUESTS.getDescription() + ": a stream may have "
                     + watches.limits().watchersPerStreamMax() + " watchers and this node "
                     + watches.limits().watchersMax());
+        } else if (!watched.getOrDefault(id, watcher).revoked.isEmpty()) {
+            watches.cancel(id); // revoked before the hub knew it
         }
     }
 
@@ -177,7 +228,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     @Override
     public boolean isReady() {
-        return responses.isReady();
+        return responses.isReady() && caller.isUpToDate();
     }
 
     @Override
@@ -191,11 +242,15 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     @Override
     public void events(long watchId, long revision, List<Event> events) {
+        Watched watcher = watched.get(watchId);
+        if (watcher == null || !isAllowed(watchId, watcher)) {
+            return;
+        }
         WatchResponse.Builder response =
                 WatchResponse.newBuilder().setHeader(headers.at(revision)).setWatchId(watchId);
         events.forEach(event -> response.addEvents(ResponseTranslation.event(event)));
         WatchResponse complete = response.build();
-        if (fragmentById.getOrDefault(watchId, false) && complete.getSerializedSize() > fragmentBytesMax) {
+        if (watcher.fragments && complete.getSerializedSize() > fragmentBytesMax) {
             sendFragments(complete);
         } else {
             send(complete);
@@ -221,6 +276,10 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     @Override
     public void progress(long watchId, long revision) {
+        Watched watcher = watched.get(watchId);
+        if (watcher != null && !watcher.revoked.isEmpty()) {
+            return; // it has missed events
+        }
         send(WatchResponse.newBuilder()
                 .setHeader(headers.at(revision))
                 .setWatchId(watchId)
@@ -229,13 +288,16 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     @Override
     public void streamProgress(long revision) {
-        progress(NO_ID, revision);
+        if (watched.values().stream().allMatch(watcher -> watcher.revoked.isEmpty())) {
+            progress(NO_ID, revision);
+        }
     }
 
     @Override
     public void canceled(long watchId, long storeRevision) {
-        fragmentById.remove(watchId);
+        Watched watcher = watched.remove(watchId);
         send(WatchResponse.newBuilder()
+                .setCancelReason(watcher == null ? "" : watcher.revoked)
                 .setHeader(headers.at(storeRevision))
                 .setWatchId(watchId)
                 .setCanceled(true)
@@ -244,7 +306,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     @Override
     public void compacted(long watchId, long compactedRevision) {
-        fragmentById.remove(watchId);
+        watched.remove(watchId);
         send(WatchResponse.newBuilder()
                 .setHeader(headers.at(0))
                 .setWatchId(watchId)

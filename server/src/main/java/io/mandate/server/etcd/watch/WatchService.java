@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.raft.Replica;
@@ -14,6 +15,7 @@ import io.mandate.server.watch.WatchHub;
 public final class WatchService extends WatchGrpc.WatchImplBase {
     private final WatchHub hub;
     private final Replica replica;
+    private final AccessControl access;
     private final Headers headers;
     private final int fragmentBytesMax;
     private final RequireLeaderStreams requireLeaderStreams;
@@ -21,11 +23,13 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     public WatchService(
             WatchHub hub,
             Replica replica,
+            AccessControl access,
             Headers headers,
             RequireLeaderStreams requireLeaderStreams,
             int fragmentBytesMax) {
         this.hub = hub;
         this.replica = replica;
+        this.access = access;
         this.headers = headers;
         this.requireLeaderStreams = requireLeaderStreams;
         this.fragmentBytesMax = fragmentBytesMax;
@@ -33,8 +37,12 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
 
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
-        WatchCall call =
-                new WatchCall((ServerCallStreamObserver<WatchResponse>) responses, replica, headers, fragmentBytesMax);
+        WatchCall call = new WatchCall(
+                (ServerCallStreamObserver<WatchResponse>) responses,
+                replica,
+                access.caller(replica),
+                headers,
+                fragmentBytesMax);
         call.open(hub);
         requireLeaderStreams.add(call);
         return call;

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.tls.PortTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -26,7 +27,7 @@ public final class JoinCall {
      * @param security TLS, or null for none
      */
     public static CompletableFuture<byte[]> send(
-            EventLoop eventLoop, InetSocketAddress address, @Nullable PeerSecurity security, byte[] request) {
+            EventLoop eventLoop, InetSocketAddress address, @Nullable PortTls security, byte[] request) {
         CompletableFuture<byte[]> response = new CompletableFuture<>();
         new Bootstrap()
                 .group(eventLoop)
@@ -36,9 +37,7 @@ public final class JoinCall {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (security != null) {
-                            channel.pipeline()
-                                    .addLast(security.connecting()
-                                            .newHandler(channel.alloc(), address.getHostString(), address.getPort()));
+                            channel.pipeline().addLast(security.connecting(channel, address));
                         }
                         FrameDecoder decoder = new FrameDecoder();
                         decoder.handshakeDone(); // the only frame is the response

@@ -1,5 +1,7 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.meter.Quoted;
+import io.mandate.server.tls.PortTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -147,11 +149,9 @@ final class PeerLink {
                     @Override
                     protected void initChannel(Channel channel) {
                         FrameDecoder decoder = new FrameDecoder();
-                        PeerSecurity security = transport.security();
+                        PortTls security = transport.security();
                         if (security != null) {
-                            channel.pipeline()
-                                    .addLast(security.connecting()
-                                            .newHandler(channel.alloc(), address.getHostString(), address.getPort()));
+                            channel.pipeline().addLast(security.connecting(channel, address));
                         }
                         channel.pipeline().addLast(decoder, new ResponseReader(decoder));
                     }
@@ -344,7 +344,7 @@ final class PeerLink {
 
         private void refuse(Channel channel, String reason) {
             refused = true;
-            LOG.warn("peer-refused peer={} reason=\"{}\"", peer, reason);
+            LOG.warn("peer-refused peer={} reason={}", peer, Quoted.of(reason));
             transport.notifyListeners(listener -> listener.refused(member, reason));
             channel.close();
         }

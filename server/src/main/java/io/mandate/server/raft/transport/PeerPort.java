@@ -1,5 +1,7 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.tls.CertificateNames;
+import io.mandate.server.tls.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -12,9 +14,11 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -69,9 +73,9 @@ final class PeerPort {
                                 return;
                             }
                             FrameDecoder decoder = new FrameDecoder();
-                            PeerSecurity security = transport.security();
+                            PortTls security = transport.security();
                             if (security != null) {
-                                channel.pipeline().addLast(security.listening().newHandler(channel.alloc()));
+                                channel.pipeline().addLast(security.accepted(channel));
                             }
                             channel.pipeline()
                                     .addLast(
@@ -159,7 +163,23 @@ final class PeerPort {
             }
         }
 
+        /** Throws unless the connection's certificate is a member's: the connection is then closed without a word. */
+        private void requireCertified(ChannelHandlerContext context, @Nullable PeerHello hello) {
+            PortTls security = transport.security();
+            if (security == null || !security.isMutual()) {
+                return;
+            }
+            X509Certificate certificate = CertificateNames.certificateOf(
+                            context.pipeline().get(SslHandler.class).engine().getSession())
+                    .orElseThrow();
+            if (!transport.rules().isCertified(host -> CertificateNames.isValidFor(certificate, host), hello)) {
+                throw new TransportException("its certificate, of " + certificate.getSubjectX500Principal()
+                        + ", is not valid for the host in the member's peer URL");
+            }
+        }
+
         private void join(ChannelHandlerContext context, ByteBuf frame) {
+            requireCertified(context, null);
             byte[] request = new byte[frame.readableBytes()];
             frame.readBytes(request);
             transport
@@ -177,10 +197,12 @@ final class PeerPort {
 
         private void handshake(ChannelHandlerContext context, ByteBuf frame, long highest) {
             try {
-                validate(
-                        context,
-                        PeerHello.read(frame, highest, transport.hello().versions()));
+                PeerHello hello =
+                        PeerHello.read(frame, highest, transport.hello().versions());
+                requireCertified(context, hello);
+                validate(context, hello);
             } catch (VersionsApartException apart) {
+                requireCertified(context, null);
                 reject(context, 0, String.valueOf(apart.getMessage()));
             }
         }
@@ -215,7 +237,7 @@ final class PeerPort {
                     context.channel().remoteAddress(),
                     rejected == 0 ? "unknown" : Long.toHexString(rejected),
                     reason);
-            long id = transport.isRemoved(rejected) ? Frame.REMOVED : 0;
+            long id = transport.rules().isRemoved(rejected) ? Frame.REMOVED : 0;
             context.writeAndFlush(Frame.text(context.alloc(), Frame.KIND_REFUSED, id, reason))
                     .addListener(ChannelFutureListener.CLOSE);
         }

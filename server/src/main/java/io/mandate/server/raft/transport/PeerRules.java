@@ -1,6 +1,8 @@
 package io.mandate.server.raft.transport;
 
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Validates other nodes by a node's knowledge of its cluster. Thread-safe. */
 public interface PeerRules {
@@ -9,6 +11,16 @@ public interface PeerRules {
 
     /** Whether the cluster has removed a member: it is told so when it is rejected, and ends. */
     default boolean isRemoved(long member) {
+        return false;
+    }
+
+    /**
+     * Whether a certificate that a trusted authority has signed is that of a member. Must not block.
+     *
+     * @param isValidFor whether the certificate is valid for a host
+     * @param hello who the node says it is; null if it does not say so yet
+     */
+    default boolean isCertified(Predicate<String> isValidFor, @Nullable PeerHello hello) {
         return false;
     }
 }

@@ -1,5 +1,7 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.meter.Quoted;
+import io.mandate.server.tls.PortTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -57,7 +59,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
 
     private final PeerHello hello;
     private final PeerRules rules;
-    private final @Nullable PeerSecurity security;
+    private final @Nullable PortTls security;
     private final EventLoop eventLoop;
     private final ExecutorService events;
 
@@ -90,7 +92,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
             PeerHello hello,
             Map<Long, InetSocketAddress> others,
             PeerRules rules,
-            @Nullable PeerSecurity security,
+            @Nullable PortTls security,
             EventLoop eventLoop) {
         this(
                 hello,
@@ -106,7 +108,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
             PeerHello hello,
             Map<Long, InetSocketAddress> others,
             PeerRules rules,
-            @Nullable PeerSecurity security,
+            @Nullable PortTls security,
             EventLoop eventLoop,
             UnaryOperator<InetSocketAddress> resolver) {
         this.resolver = resolver;
@@ -265,8 +267,8 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         return CompletableFuture.supplyAsync(() -> rules.rejectionReason(other), events);
     }
 
-    boolean isRemoved(long member) {
-        return rules.isRemoved(member);
+    PeerRules rules() {
+        return rules;
     }
 
     CompletableFuture<byte[]> join(byte[] request) {
@@ -351,8 +353,8 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
 
     private void warnRefused(Object from, String reason) {
         lines.take(System.nanoTime())
-                .ifPresent(suppressed ->
-                        LOG.warn("peer-message-refused from={} reason=\"{}\" suppressed={}", from, reason, suppressed));
+                .ifPresent(suppressed -> LOG.warn(
+                        "peer-message-refused from={} reason={} suppressed={}", from, Quoted.of(reason), suppressed));
     }
 
     PeerHello hello() {
@@ -360,7 +362,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     }
 
     @Nullable
-    PeerSecurity security() {
+    PortTls security() {
         return security;
     }
 

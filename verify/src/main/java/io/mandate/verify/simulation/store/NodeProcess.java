@@ -57,6 +57,7 @@ final class NodeProcess {
                 machine.data(),
                 false,
                 environment.settings,
+                "http",
                 null);
         this.driver = new RaftDriver(
                 options,

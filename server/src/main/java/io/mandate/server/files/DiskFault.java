@@ -1,4 +1,4 @@
-package io.mandate.server.log;
+package io.mandate.server.files;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,4 +1,4 @@
-package io.mandate.server.log;
+package io.mandate.server.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,96 @@
+package io.mandate.server;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.tls.PortTls;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members with which a cluster begins, as one of them sees them.
+ *
+ * @param name this member's
+ * @param peerUrls by the members' names
+ * @param token distinguishes clusters with the same addresses
+ */
+public record InitialCluster(String name, Map<String, URI> peerUrls, String token) {
+    public InitialCluster {
+        peerUrls = Map.copyOf(peerUrls);
+        if (!peerUrls.containsKey(name)) {
+            throw new IllegalArgumentException("node name '" + name + "' is not in the initial cluster "
+                    + peerUrls.keySet() + ": name and initial cluster must agree");
+        }
+        if (peerUrls.values().stream().distinct().count() < peerUrls.size()) {
+            throw new IllegalArgumentException("two nodes of the initial cluster have the same peer URL: " + peerUrls);
+        }
+        if (peerUrls.values().stream().map(URI::getScheme).distinct().count() > 1) {
+            throw new IllegalArgumentException(
+                    "the initial cluster " + peerUrls + " must have one scheme: http or https");
+        }
+    }
+
+    URI ownUrl() {
+        return requireNonNull(peerUrls.get(name));
+    }
+
+    /** Without the others. */
+    InitialCluster alone() {
+        return new InitialCluster(name, Map.of(name, ownUrl()), token);
+    }
+
+    /** This member's place, for a restore. */
+    public ReplicaOptions stopped(Path dataDirectory, int groups) {
+        RaftSettings any = RaftSettings.DEFAULT;
+        return place(
+                unresolved(ownUrl()),
+                dataDirectory,
+                false,
+                new RaftSettings(
+                        groups,
+                        any.heartbeatMillis(),
+                        any.electionTimeoutMillis(),
+                        any.snapshotCount(),
+                        any.requestBytesMax()),
+                null);
+    }
+
+    ReplicaOptions running(NodeOptions options, @Nullable PortTls tls) {
+        URI listen = options.listenPeerUrl();
+        return place(
+                new InetSocketAddress(listen.getHost(), listen.getPort()),
+                options.dataDirectory(),
+                options.joinExisting(),
+                options.raft(),
+                tls);
+    }
+
+    private ReplicaOptions place(
+            InetSocketAddress listen,
+            Path dataDirectory,
+            boolean joinExisting,
+            RaftSettings settings,
+            @Nullable PortTls tls) {
+        return new ReplicaOptions(
+                name + " of cluster " + token,
+                ClusterIds.clusterId(peerUrls.values(), token),
+                ClusterIds.memberId(ownUrl(), token),
+                peerUrls.values().stream()
+                        .collect(Collectors.toMap(url -> ClusterIds.memberId(url, token), InitialCluster::unresolved)),
+                listen,
+                dataDirectory,
+                joinExisting,
+                settings,
+                ownUrl().getScheme(),
+                tls);
+    }
+
+    private static InetSocketAddress unresolved(URI url) {
+        return InetSocketAddress.createUnresolved(url.getHost(), url.getPort());
+    }
+}

@@ -1,0 +1,126 @@
+package io.mandate.server.auth;
+
+import io.mandate.keyspace.api.AuthState;
+import io.mandate.server.files.PrivateFiles;
+import io.mandate.tls.Pem;
+import io.mandate.tls.PemFiles;
+import io.mandate.tls.PrivateKeys;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyFactory;
+import java.security.PublicKey;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jose4j.jwa.AlgorithmConstraints;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.jwt.JwtClaims;
+import org.jose4j.jwt.MalformedClaimException;
+import org.jose4j.jwt.NumericDate;
+import org.jose4j.jwt.consumer.InvalidJwtException;
+import org.jose4j.keys.HmacKey;
+import org.jose4j.lang.JoseException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signs and verifies JSON web tokens with etcd's claims: {@code username}, {@code revision} and {@code exp}.
+ * Thread-safe.
+ */
+final class JwtKeys {
+    private static final Pattern METHOD = Pattern.compile("[HRPE]S(256|384|512)|EdDSA");
+    private static final Pattern PUBLIC_KEY = Pattern.compile("-----BEGIN PUBLIC KEY-----([^-]*)-----END");
+
+    private final String method;
+    private final @Nullable Key signing;
+    private final Key verifying;
+
+    /** @throws IllegalArgumentException if the keys cannot be read, do not suit the method, or are no pair */
+    JwtKeys(AuthOptions.Jwt options) {
+        this.method = options.method();
+        if (!METHOD.matcher(method).matches()) {
+            throw new IllegalArgumentException(
+                    "sign-method '" + method + "' is unknown: use EdDSA, or RS, PS, ES or HS with 256, 384 or 512");
+        }
+        boolean symmetric = method.startsWith("HS");
+        Path privateKey = options.privateKey();
+        Optional.ofNullable(privateKey).ifPresent(PrivateFiles::checkKey);
+        this.signing = privateKey == null
+                ? null
+                : PemFiles.read(
+                        privateKey,
+                        text -> symmetric
+                                ? new HmacKey(text.getBytes(StandardCharsets.ISO_8859_1))
+                                : PrivateKeys.parse(text));
+        if (symmetric && signing != null) {
+            this.verifying = signing;
+        } else if (!symmetric && options.publicKey() != null) {
+            this.verifying = PemFiles.read(options.publicKey(), text -> publicKey(text, options.method()));
+        } else {
+            throw new IllegalArgumentException(
+                    "sign-method " + method + " needs " + (symmetric ? "priv-key" : "pub-key"));
+        }
+        if (signing != null && verify(sign("probe", 1, 0)).isEmpty()) {
+            throw new IllegalArgumentException(options.publicKey() + " is not the public key of " + privateKey);
+        }
+    }
+
+    private static PublicKey publicKey(String text, String method) throws GeneralSecurityException {
+        Matcher block = PUBLIC_KEY.matcher(text);
+        if (!block.find()) {
+            return Pem.certificates(text).get(0).getPublicKey();
+        }
+        String algorithm = switch (method.substring(0, 2)) {
+            case "RS", "PS" -> "RSA";
+            case "ES" -> "EC";
+            default -> method;
+        };
+        return KeyFactory.getInstance(algorithm)
+                .generatePublic(new X509EncodedKeySpec(Base64.getMimeDecoder().decode(block.group(1))));
+    }
+
+    boolean canSign() {
+        return signing != null;
+    }
+
+    String sign(String user, long revision, long expiryMillis) {
+        JwtClaims claims = new JwtClaims();
+        claims.setClaim("username", user);
+        claims.setClaim("revision", revision);
+        claims.setExpirationTime(NumericDate.fromMilliseconds(expiryMillis + 999));
+        JsonWebSignature signature = new JsonWebSignature();
+        signature.setAlgorithmHeaderValue(method);
+        signature.setHeader("typ", "JWT");
+        signature.setPayload(claims.toJson());
+        signature.setKey(signing);
+        try {
+            return signature.getCompactSerialization();
+        } catch (JoseException unsuitable) {
+            throw new IllegalArgumentException(
+                    "priv-key cannot sign by " + method + ": " + unsuitable.getMessage(), unsuitable);
+        }
+    }
+
+    /** Accepts only the node's own method, whichever the token names (RFC 8725 §3.1). The caller checks the expiry. */
+    Optional<Tokens.Token> verify(String token) {
+        JsonWebSignature signature = new JsonWebSignature();
+        signature.setAlgorithmConstraints(new AlgorithmConstraints(AlgorithmConstraints.ConstraintType.PERMIT, method));
+        signature.setKey(verifying);
+        try {
+            signature.setCompactSerialization(token);
+            JwtClaims claims = JwtClaims.parse(signature.getPayload()); // throws unless the signature is right
+            String user = claims.getStringClaimValue("username");
+            Long revision = claims.getClaimValue("revision", Long.class);
+            NumericDate expiry = claims.getExpirationTime();
+            return user == null || revision == null || expiry == null
+                    ? Optional.empty()
+                    : Optional.of(
+                            new Tokens.Token(user, AuthState.versionOf(revision, true), expiry.getValueInMillis()));
+        } catch (JoseException | InvalidJwtException | MalformedClaimException | RuntimeException forged) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.mandate.server.auth;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Slows down the guessing of passwords. After some failures for one user, or from one address, each further failure
+ * blocks logins for twice as long as the last, from a second up to a minute. A user whose last login from an address
+ * succeeded is never blocked there, so that a guesser elsewhere cannot shut out a running service. Thread-safe; each
+ * node counts for itself.
+ */
+public final class LoginThrottle {
+    private static final int USER_FAILURES_FREE = 5;
+
+    /** Many clients may share an address. */
+    private static final int ADDRESS_FAILURES_FREE = 20;
+
+    private static final long BLOCK_SECONDS_MAX = 60;
+    private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+    /** Of each table: more than a node can hash until they are forgotten anyway. */
+    private static final int ENTRIES_MAX = 50_000;
+
+    /** Who tries to log in, and from which host. */
+    public record Attempt(String user, String host) {}
+
+    private record Failures(int count, long lastNanos) {
+        Failures and(Failures next) {
+            return next.lastNanos - lastNanos > FORGET_NANOS ? next : new Failures(count + 1, next.lastNanos);
+        }
+    }
+
+    private final Map<String, Failures> byUser = new LruMap<>(ENTRIES_MAX);
+    private final Map<String, Failures> byHost = new LruMap<>(ENTRIES_MAX);
+    private final Set<Attempt> proven = Collections.newSetFromMap(new LruMap<>(ENTRIES_MAX));
+
+    /** Whether the password may be checked now. */
+    public synchronized boolean allows(Attempt attempt, long nowNanos) {
+        return proven.contains(attempt)
+                || !(blocks(byUser.get(attempt.user), USER_FAILURES_FREE, nowNanos)
+                        || blocks(byHost.get(attempt.host), ADDRESS_FAILURES_FREE, nowNanos));
+    }
+
+    private static boolean blocks(@Nullable Failures failures, int free, long nowNanos) {
+        if (failures == null || failures.count < free) {
+            return false;
+        }
+        long seconds = Math.min(BLOCK_SECONDS_MAX, 1L << Math.min(failures.count - free, Integer.SIZE));
+        return nowNanos - failures.lastNanos < TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    public synchronized void succeeded(Attempt attempt) {
+        proven.add(attempt);
+    }
+
+    public synchronized void failed(Attempt attempt, long nowNanos) {
+        proven.remove(attempt);
+        byUser.merge(attempt.user, new Failures(1, nowNanos), Failures::and);
+        byHost.merge(attempt.host, new Failures(1, nowNanos), Failures::and);
+    }
+}

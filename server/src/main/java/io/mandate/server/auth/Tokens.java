@@ -1,0 +1,113 @@
+package io.mandate.server.auth;
+
+import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.AuthState;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Request;
+import io.mandate.server.files.Sha256;
+import io.mandate.server.raft.Replica;
+import io.mandate.server.raft.StateMachineListener;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tokens that a node knows, by their hashes. Thread-safe.
+ *
+ * <p>A simple token is random. All nodes learn of it from the log of group 0, and each keeps it for as long as it is
+ * used there. It is in no snapshot, so a node may have forgotten it after a restart; the client then logs in again, as
+ * with etcd. A JWT is known once its signature has been verified.
+ */
+public final class Tokens implements StateMachineListener {
+    /** About 20 MB. The clients of tokens beyond that log in again. */
+    private static final int TOKENS_MAX = 100_000;
+
+    private static final int RANDOM_BYTES = 24;
+
+    /**
+     * Whose a token is.
+     *
+     * @param authVersion that in which the user's password was checked
+     */
+    public record Token(String user, long authVersion, long expiryMillis) {}
+
+    private final Map<Bytes, Token> known = new LruMap<>(TOKENS_MAX);
+    private final Replica groupZero;
+    private final long ttlMillis;
+    private final @Nullable JwtKeys jwt;
+    private final InstantSource clock;
+
+    /** @throws IllegalArgumentException if the keys for JWTs cannot be used */
+    public Tokens(AuthOptions options, Replica groupZero, InstantSource clock) {
+        this.groupZero = groupZero;
+        this.ttlMillis = options.tokenTtl().toMillis();
+        this.jwt = options.jwt() == null ? null : new JwtKeys(options.jwt());
+        this.clock = clock;
+    }
+
+    /** Whether tokens are JWTs. As in etcd, those end with every change of users or roles. */
+    public boolean areSigned() {
+        return jwt != null;
+    }
+
+    /** False on a node that has only the public key of JWTs. */
+    public boolean canIssue() {
+        return jwt == null || jwt.canSign();
+    }
+
+    /** A token for a user whose password is right in {@code auth}. May compute for milliseconds. */
+    public CompletableFuture<String> issue(String user, AuthState auth) {
+        if (jwt != null) {
+            return CompletableFuture.completedFuture(jwt.sign(user, auth.revision(), clock.millis() + ttlMillis));
+        }
+        String token = HexFormat.of().formatHex(Passwords.random(RANDOM_BYTES));
+        return groupZero
+                .propose(Request.of(new Command.Login(user, auth.version(), hash(token), clock.millis())))
+                .thenApply(applied -> token);
+    }
+
+    @Override
+    public void applied(long term, List<Applied> batch) {
+        for (Applied applied : batch) {
+            if (jwt == null && applied.outcome() instanceof Outcome.LoggedIn loggedIn) {
+                Command.Login login = loggedIn.login();
+                add(login.tokenHash(), new Token(login.user(), login.authVersion(), login.issuedMillis() + ttlMillis));
+            }
+        }
+    }
+
+    /** Makes a JWT known if its signature is right. May compute for milliseconds. */
+    public void verify(String token) {
+        if (jwt != null) {
+            jwt.verify(token).ifPresent(verified -> add(hash(token), verified));
+        }
+    }
+
+    private synchronized void add(Bytes hash, Token token) {
+        known.put(hash, token);
+    }
+
+    /** Looks a token up, and prolongs a simple one; empty if it is unknown or has expired. */
+    public Optional<Token> use(String text) {
+        Bytes hash = hash(text);
+        long nowMillis = clock.millis();
+        synchronized (this) {
+            return Optional.ofNullable(known.computeIfPresent(hash, (same, token) -> {
+                if (token.expiryMillis <= nowMillis) {
+                    return null;
+                }
+                return jwt == null ? new Token(token.user, token.authVersion, nowMillis + ttlMillis) : token;
+            }));
+        }
+    }
+
+    private static Bytes hash(String token) {
+        return Bytes.owning(Sha256.of(token));
+    }
+}

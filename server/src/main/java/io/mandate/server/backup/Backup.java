@@ -1,0 +1,100 @@
+package io.mandate.server.backup;
+
+import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.files.Sha256;
+import io.mandate.server.raft.Replica;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The keyspaces of all groups at one moment, to be written as a file; it must be closed. Used by one thread at a time.
+ *
+ * <pre>
+ * file  := magic (8 bytes) version (int) cluster id (long) milliseconds since 1970 (long) groups (int)
+ *          group* zeros up to a multiple of 512 bytes, SHA-256 of all before
+ * group := (length (int) chunk of a keyspace's snapshot)* 0 (int)
+ * </pre>
+ *
+ * The end is what etcdctl expects of a snapshot.
+ */
+public final class Backup implements AutoCloseable {
+    /** "MNDTBKUP". */
+    static final long MAGIC = 0x4d4e4454424b5550L;
+
+    static final int VERSION = 1;
+
+    private static final int BLOCK_BYTES = 512;
+
+    /** A node that is cut off must give what it has: it may be all that is left. */
+    private static final long CATCH_UP_SECONDS_MAX = 2;
+
+    private final long clusterId;
+    private final Instant taken = Instant.now();
+    private final List<KeyspaceSnapshot> groups;
+
+    Backup(long clusterId, List<KeyspaceSnapshot> groups) {
+        this.clusterId = clusterId;
+        this.groups = groups;
+    }
+
+    /** Captures all that was acknowledged before, if the node can reach a majority; otherwise what it has. */
+    public static CompletableFuture<Backup> captureLatest(List<? extends Replica> replicas) {
+        return caughtUp(replicas)
+                .orTimeout(CATCH_UP_SECONDS_MAX, TimeUnit.SECONDS)
+                .exceptionally(cutOff -> null)
+                .thenCompose(ready -> capture(replicas));
+    }
+
+    static CompletableFuture<Void> caughtUp(List<? extends Replica> replicas) {
+        return CompletableFuture.allOf(
+                replicas.stream().map(Replica::readBarrier).toArray(CompletableFuture<?>[]::new));
+    }
+
+    static CompletableFuture<Backup> capture(List<? extends Replica> replicas) {
+        List<CompletableFuture<KeyspaceSnapshot>> captures =
+                replicas.stream().map(Replica::snapshot).toList();
+        return CompletableFuture.allOf(captures.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> new Backup(
+                        replicas.get(0).status().clusterId(),
+                        captures.stream().map(CompletableFuture::join).toList()));
+    }
+
+    /** Writes the whole file, once, and returns its digest. Leaves the stream open. */
+    public byte[] writeTo(OutputStream target) throws IOException {
+        MessageDigest digest = Sha256.digest();
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new DigestOutputStream(target, digest)));
+        out.writeLong(MAGIC);
+        out.writeInt(VERSION);
+        out.writeLong(clusterId);
+        out.writeLong(taken.toEpochMilli());
+        out.writeInt(groups.size());
+        long bytes = out.size();
+        for (KeyspaceSnapshot group : groups) {
+            byte[] chunk;
+            do {
+                chunk = group.nextChunk().orElse(new byte[0]);
+                out.writeInt(chunk.length);
+                out.write(chunk);
+                bytes += Integer.BYTES + (long) chunk.length;
+            } while (chunk.length > 0);
+        }
+        out.write(new byte[Math.floorMod(-bytes, BLOCK_BYTES)]);
+        out.flush();
+        byte[] sum = digest.digest();
+        target.write(sum);
+        return sum;
+    }
+
+    @Override
+    public void close() {
+        groups.forEach(KeyspaceSnapshot::close);
+    }
+}

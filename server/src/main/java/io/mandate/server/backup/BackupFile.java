@@ -1,0 +1,84 @@
+package io.mandate.server.backup;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.KeyspaceLimits;
+import io.mandate.keyspace.api.MalformedDataException;
+import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
+import io.mandate.server.files.Sha256;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * The file of a {@link Backup}, whose digest is right.
+ *
+ * @param digest SHA-256, in hexadecimal
+ */
+public record BackupFile(Path file, long clusterId, Instant taken, int groups, String digest) {
+    private static final int HEADER_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES;
+    private static final int READ_BYTES = 1 << 20;
+
+    /**
+     * Reads the whole file once.
+     *
+     * @throws IOException if it cannot be read, is no backup, or is damaged; the message says which
+     */
+    public static BackupFile open(Path file) throws IOException {
+        try (DataInputStream in = stream(file)) {
+            if (Files.size(file) < HEADER_BYTES + Sha256.BYTES || in.readLong() != Backup.MAGIC) {
+                throw new IOException(
+                        file + " is no snapshot of Mandate. If it is one of etcd, restore it with etcdutl,"
+                                + " start that etcd, and use 'mandate copy'");
+            }
+            String digest = verifiedDigest(file);
+            int version = in.readInt();
+            if (version != Backup.VERSION) {
+                throw new IOException(
+                        file + " has format " + version + ": use the release that saved it, or a newer one");
+            }
+            return new BackupFile(file, in.readLong(), Instant.ofEpochMilli(in.readLong()), in.readInt(), digest);
+        }
+    }
+
+    private static String verifiedDigest(Path file) throws IOException {
+        MessageDigest digest = Sha256.digest();
+        try (DataInputStream in = stream(file)) {
+            for (long left = Files.size(file) - Sha256.BYTES; left > 0; left -= READ_BYTES) {
+                digest.update(in.readNBytes((int) Math.min(left, READ_BYTES)));
+            }
+            byte[] sum = digest.digest();
+            if (!Arrays.equals(sum, in.readAllBytes())) {
+                throw new IOException(file + " is damaged or incomplete: its checksum is wrong. Use another snapshot");
+            }
+            return HexFormat.of().formatHex(sum);
+        }
+    }
+
+    private static DataInputStream stream(Path file) throws IOException {
+        return new DataInputStream(new BufferedInputStream(Files.newInputStream(file)));
+    }
+
+    /** Loads the keyspaces into memory, one after the other, and passes each with the number of its group. */
+    public void forEachGroup(ObjIntConsumer<Keyspace> action) throws IOException {
+        try (DataInputStream in = stream(file)) {
+            in.skipNBytes(HEADER_BYTES);
+            for (int group = 0; group < groups; group++) {
+                KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
+                for (int length = in.readInt(); length > 0; length = in.readInt()) {
+                    reader.accept(ByteBuffer.wrap(in.readNBytes(length)));
+                }
+                action.accept(Keyspace.restore(reader), group);
+            }
+        } catch (MalformedDataException damaged) {
+            throw new IOException(file + ": " + damaged.getMessage(), damaged);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.mandate.server.etcd.auth;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.Message;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.mandate.etcdapi.TxnResponse;
+import io.mandate.etcdapi.WatchRequest;
+import io.mandate.etcdapi.WatchResponse;
+import io.mandate.server.auth.AuditLog;
+import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.Credentials;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Writes a line to the audit log when a call ends, and when a watcher is created or refused. Single renewals and events
+ * have none. Thread-safe.
+ */
+public final class AuditInterceptor implements ServerInterceptor {
+    private final AuditLog log;
+    private final AccessControl access;
+    private final int group;
+
+    public AuditInterceptor(AuditLog log, AccessControl access, int group) {
+        this.log = log;
+        this.access = access;
+        this.group = group;
+    }
+
+    @Override
+    public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(
+            ServerCall<ReqT, RespT> call, Metadata metadata, ServerCallHandler<ReqT, RespT> next) {
+        AuditedCall<ReqT, RespT> audited = new AuditedCall<>(call, Credentials.of(call, metadata));
+        return new SimpleForwardingServerCallListener<>(next.startCall(audited, metadata)) {
+            @Override
+            public void onMessage(ReqT request) {
+                audited.received(request);
+                super.onMessage(request);
+            }
+
+            @Override
+            public void onCancel() {
+                audited.ended(Status.CANCELLED);
+                super.onCancel();
+            }
+        };
+    }
+
+    private final class AuditedCall<ReqT, RespT> extends SimpleForwardingServerCall<ReqT, RespT> {
+        private final Credentials credentials;
+
+        /**
+         * The watchers that wait for their answer. A refusal is that of the last one; the others are created in order.
+         */
+        private final Deque<JsonObject> watchers = new ArrayDeque<>();
+
+        private JsonObject subject = new JsonObject();
+        private String user;
+        private boolean ended;
+
+        AuditedCall(ServerCall<ReqT, RespT> call, Credentials credentials) {
+            super(call);
+            this.credentials = credentials;
+            this.user = access.nameOf(credentials);
+        }
+
+        synchronized void received(ReqT request) {
+            if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
+                watchers.add(AuditSubject.of(watch));
+            } else if (getMethodDescriptor().getType().clientSendsOneMessage()) {
+                subject = AuditSubject.of((Message) request);
+            }
+        }
+
+        @Override
+        public void sendMessage(RespT response) {
+            answered(response);
+            super.sendMessage(response);
+        }
+
+        private synchronized void answered(RespT response) {
+            if (response instanceof TxnResponse txn) {
+                subject.addProperty("succeeded", txn.getSucceeded());
+            } else if (response instanceof WatchResponse watch && watch.getCreated()) {
+                if (watch.getCanceled()) {
+                    write(watchers.removeLast(), Status.CANCELLED.withDescription(watch.getCancelReason()));
+                } else {
+                    write(watchers.removeFirst(), Status.OK);
+                }
+            }
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            ended(status);
+            super.close(status, trailers);
+        }
+
+        synchronized void ended(Status status) {
+            if (!ended) {
+                ended = true;
+                write(subject, status);
+            }
+        }
+
+        private void write(JsonObject about, Status status) {
+            if (user.isEmpty()) {
+                user = access.nameOf(credentials); // the token may have been new to this node
+            }
+            JsonObject line = new JsonObject();
+            line.addProperty("time", Instant.now().toString());
+            line.addProperty("user", user);
+            if (!credentials.commonName().isEmpty()) {
+                line.addProperty("certificate", credentials.commonName());
+            }
+            line.addProperty(
+                    "from",
+                    credentials.address() instanceof InetSocketAddress address
+                            ? NetUtil.toSocketAddressString(address)
+                            : "in-process");
+            line.addProperty("group", group);
+            line.addProperty("method", getMethodDescriptor().getBareMethodName());
+            line.add("request", about);
+            line.addProperty("code", status.getCode().name());
+            if (status.getDescription() != null) {
+                line.addProperty("error", status.getDescription());
+            }
+            log.add(line.toString());
+        }
+    }
+}

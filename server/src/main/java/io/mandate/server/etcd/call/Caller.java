@@ -1,0 +1,152 @@
+package io.mandate.server.etcd.call;
+
+import io.grpc.Status;
+import io.mandate.keyspace.api.AuthState;
+import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Outcome.Refused.Reason;
+import io.mandate.keyspace.api.Request;
+import io.mandate.server.auth.Grants;
+import io.mandate.server.files.Sha256;
+import io.mandate.server.raft.Replica;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The client of one call to one group: services do through it whatever needs a permission. Futures fail with etcd's
+ * refusal. Thread-safe.
+ *
+ * <p>Permissions are checked against the local copy of group 0, which may be behind. So a refusal is given only after a
+ * read barrier. And a request is accepted only by a version of the users that is not older than its group's
+ * {@linkplain io.mandate.keyspace.Keyspace#authFence fence}, which every change raises in all groups before it is
+ * acknowledged: a write carries its version through the log, and a read compares it afterwards (A1,
+ * docs/decisions/023).
+ */
+public final class Caller {
+    /** Each further attempt needs another change of users within a round trip. */
+    private static final int ATTEMPTS_MAX = 10;
+
+    private final AccessControl access;
+    private final Replica group;
+    private final Credentials credentials;
+
+    /** Who the client was at the last check; empty for nobody. */
+    private volatile String user = "";
+
+    Caller(AccessControl access, Replica group, Credentials credentials) {
+        this.access = access;
+        this.group = group;
+        this.credentials = credentials;
+    }
+
+    /** Completes with the version of the users by which a requirement is met; at once if this node knows that it is. */
+    public CompletableFuture<Long> authorize(Requirement requirement) {
+        AuthState known = access.auth();
+        if (!known.isEnabled() && isCurrent(known.version())) {
+            return CompletableFuture.completedFuture(known.version());
+        }
+        if (!isUpToDate()
+                || (requirement.kind() == Requirement.Kind.LEASE
+                        && !group.status().isLeader())) {
+            return authorizeLatest(requirement);
+        }
+        return access.verified(credentials)
+                .thenApply(verified -> check(requirement))
+                .exceptionallyCompose(refused -> authorizeLatest(requirement));
+    }
+
+    /** As {@link #authorize}, after a read barrier. */
+    public CompletableFuture<Long> authorizeLatest(Requirement requirement) {
+        return CompletableFuture.allOf(
+                        access.groupZero().readBarrier(), group.readBarrier(), access.verified(credentials))
+                .thenApply(caughtUp -> check(requirement));
+    }
+
+    /** As {@link #authorize}, on this thread and by what this node knows now; throws the refusal. */
+    public long check(Requirement requirement) {
+        AuthState auth = access.auth();
+        if (auth.isEnabled()) {
+            user = access.identify(credentials, auth);
+            Status refusal = refusal(auth, requirement);
+            if (!refusal.isOk()) {
+                throw refusal.asRuntimeException();
+            }
+        }
+        return auth.version();
+    }
+
+    private Status refusal(AuthState auth, Requirement requirement) {
+        if (user.isEmpty()) {
+            return EtcdErrors.of(Reason.USER_NAME_EMPTY);
+        }
+        Grants grants = access.grants(auth, user);
+        if (grants.hasRole(AuthState.ROOT) || requirement.rule().test(grants, group.keyspace())) {
+            return Status.OK;
+        }
+        return requirement.kind() == Requirement.Kind.ADMINISTRATION
+                        && !auth.users().containsKey(user)
+                ? EtcdErrors.of(Reason.USER_NOT_FOUND)
+                : EtcdErrors.PERMISSION_DENIED;
+    }
+
+    private boolean isCurrent(long version) {
+        return version >= group.keyspace().authFence();
+    }
+
+    /** Reads if the requirement is met before, and still afterwards. */
+    public <T> CompletableFuture<T> read(Requirement requirement, Supplier<CompletableFuture<T>> read) {
+        return authorize(requirement)
+                .thenCompose(version -> read.get()
+                        .thenCompose(result -> isCurrent(version)
+                                ? CompletableFuture.completedFuture(result)
+                                : authorizeLatest(requirement).thenApply(again -> result)));
+    }
+
+    /** Proposes a request if the user may make it when it is applied. */
+    public CompletableFuture<Outcome> propose(Request request, Function<Request, CompletableFuture<Outcome>> proposer) {
+        AuthState known = access.auth();
+        return known.isEnabled()
+                ? authorize(Requirement.of(request)).thenCompose(version -> propose(request, version, proposer, 1))
+                : propose(request, known.version(), proposer, 1);
+    }
+
+    private CompletableFuture<Outcome> propose(
+            Request request, long version, Function<Request, CompletableFuture<Outcome>> proposer, int attempt) {
+        Request.RequestId id = request.id();
+        if (id != null && !user.isEmpty()) {
+            id = new Request.RequestId(id.sessionId(), id.sequence(), Sha256.id(user));
+        }
+        CompletableFuture<Outcome> proposed = proposer.apply(new Request(request.command(), id, version));
+        return proposed.thenCompose(outcome -> outcome instanceof Outcome.Refused refused
+                        && refused.reason() == Reason.STALE_AUTH
+                        && attempt < ATTEMPTS_MAX
+                ? authorizeLatest(Requirement.of(request))
+                        .thenCompose(latest -> propose(request, latest, proposer, attempt + 1))
+                : proposed);
+    }
+
+    // For streams, which outlive their tokens.
+
+    /** False while the group has data from after a change of users that this node does not know yet. */
+    public boolean isUpToDate() {
+        return isCurrent(access.auth().version());
+    }
+
+    /** Why the user, as last authorized, may no longer read these keys; OK if they still may. */
+    public Status mayStillRead(KeyRange keys) {
+        AuthState auth = access.auth();
+        if (!auth.isEnabled()) {
+            return Status.OK;
+        }
+        if (credentials.token() == null) {
+            user = access.nameOf(credentials); // the stream may be older than authentication
+        }
+        return refusal(auth, Requirement.read(keys));
+    }
+
+    /** Runs a task after each change of users or roles, until the call ends. Must be called in the call's context. */
+    public void onChange(Runnable task) {
+        access.onChange(task);
+    }
+}

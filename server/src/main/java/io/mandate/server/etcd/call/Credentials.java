@@ -1,0 +1,57 @@
+package io.mandate.server.etcd.call;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.mandate.server.tls.CertificateNames;
+import java.net.SocketAddress;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client has presented with a call; nothing of it is checked here but the certificate's chain.
+ *
+ * @param token null if there is none
+ * @param commonName that of the client's certificate; empty if there is none
+ */
+public record Credentials(
+        @Nullable String token, String commonName, @Nullable SocketAddress address) {
+    static final Credentials NONE = new Credentials(null, "", null);
+
+    private static final Metadata.Key<String> TOKEN = RequestMetadata.key("token");
+    private static final Metadata.Key<String> AUTHORIZATION = RequestMetadata.key("authorization");
+    private static final String BEARER = "Bearer ";
+    private static final String COMMON_NAME = "mandate.commonName";
+
+    /** Those of a call. */
+    public static Credentials of(ServerCall<?, ?> call, Metadata metadata) {
+        String token = metadata.get(metadata.containsKey(TOKEN) ? TOKEN : AUTHORIZATION);
+        SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+        return new Credentials(
+                token != null && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token,
+                session == null ? "" : commonName(session),
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+    }
+
+    /** The session keeps it, so that a certificate is parsed once for a connection. */
+    private static String commonName(SSLSession session) {
+        if (session.getValue(COMMON_NAME) instanceof String known) {
+            return known;
+        }
+        String name = CertificateNames.certificateOf(session)
+                .map(CertificateNames::commonName)
+                .orElse("");
+        session.putValue(COMMON_NAME, name);
+        return name;
+    }
+
+    boolean areEmpty() {
+        return token == null && commonName.isEmpty();
+    }
+
+    /** Without the token. */
+    @Override
+    public String toString() {
+        return "Credentials[" + address + "]";
+    }
+}

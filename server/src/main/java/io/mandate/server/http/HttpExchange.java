@@ -1,0 +1,126 @@
+package io.mandate.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the response to one request, whole or in chunks. Runs on the connection's loop. */
+final class HttpExchange {
+    /** RFC 9110 §5.6.7: two digits for the day, unlike Java's RFC 1123 formatter. */
+    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern(
+                    "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+            .withZone(ZoneOffset.UTC);
+
+    private static final String ANY_ORIGIN = "*";
+
+    private final Channel channel;
+    private final @Nullable String origin;
+    private final Set<String> origins;
+    private final boolean keepAlive;
+    private final Runnable next;
+    private boolean chunked;
+
+    /**
+     * @param origins those whose pages may call, or "*"
+     * @param next runs when the response has been written, if the connection stays open: a client that does not read
+     *     holds at most one response
+     */
+    HttpExchange(Channel channel, HttpRequest request, Set<String> origins, Runnable next) {
+        this.channel = channel;
+        this.origin = request.headers().get(HttpHeaderNames.ORIGIN);
+        this.origins = origins;
+        this.keepAlive =
+                HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
+        this.next = next;
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    /** Whether a page has sent the request that must not. */
+    boolean isFromForeignOrigin() {
+        return origin != null && !origins.contains(ANY_ORIGIN) && !origins.contains(origin);
+    }
+
+    void send(Page.Response page) {
+        ByteBuf body = bytes(page.body());
+        HttpResponse head = head(page.status(), page.contentType());
+        HttpUtil.setContentLength(head, body.readableBytes());
+        channel.write(head);
+        end(new DefaultLastHttpContent(body));
+    }
+
+    /** Sends a part of a stream of JSON; the status of the first one is that of the response. */
+    ChannelFuture sendChunk(int status, String text) {
+        if (!chunked) {
+            chunked = true;
+            HttpResponse head = head(status, "application/json");
+            HttpUtil.setTransferEncodingChunked(head, true);
+            channel.write(head);
+        }
+        return channel.writeAndFlush(new DefaultHttpContent(bytes(text)))
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    }
+
+    void endChunks() {
+        end(LastHttpContent.EMPTY_LAST_CONTENT);
+    }
+
+    private void end(LastHttpContent last) {
+        channel.writeAndFlush(last).addListener(sent -> {
+            if (keepAlive && sent.isSuccess()) {
+                channel.eventLoop().execute(next);
+            } else {
+                channel.close();
+            }
+        });
+    }
+
+    private static ByteBuf bytes(String text) {
+        return Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private HttpResponse head(int status, String contentType) {
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+        HttpHeaders headers = head.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, contentType)
+                .set(HttpHeaderNames.DATE, DATE.format(Instant.now()))
+                .set("x-content-type-options", "nosniff")
+                .set(HttpHeaderNames.CONNECTION, keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
+        String allowed = origins.contains(ANY_ORIGIN) ? ANY_ORIGIN : origin;
+        if (allowed != null && !isFromForeignOrigin()) {
+            headers.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowed)
+                    .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "POST, GET, OPTIONS, PUT, DELETE")
+                    .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization");
+        }
+        if (!origins.contains(ANY_ORIGIN)) {
+            headers.set(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN);
+        }
+        if (head.status().equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
+            headers.set(HttpHeaderNames.ALLOW, "GET");
+        }
+        return head;
+    }
+}

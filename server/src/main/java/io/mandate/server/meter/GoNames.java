@@ -1,0 +1,22 @@
+package io.mandate.server.meter;
+
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The names that etcd's metrics and errors have for gRPC's status codes. */
+public final class GoNames {
+    private GoNames() {}
+
+    /** {@code NotFound} for {@code NOT_FOUND}. */
+    public static String of(String code) {
+        return switch (code) {
+            case "OK" -> code;
+            case "CANCELLED" -> "Canceled";
+            default ->
+                Stream.of(code.split("_", -1))
+                        .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+                        .collect(Collectors.joining());
+        };
+    }
+}

@@ -1,0 +1,71 @@
+package io.mandate.server.meter;
+
+import static java.util.Objects.requireNonNull;
+
+import java.net.SocketAddress;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node refuses to its clients for its own protection. Each is counted; of each kind, one a minute is logged.
+ * Thread-safe.
+ */
+public final class Refusals {
+    private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+    private static final long LINE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The label {@code reason} of the metric, in lower case. */
+    public enum Kind {
+        TOO_MANY_CONNECTIONS,
+        WRONG_PROTOCOL,
+        HANDSHAKE_FAILED,
+        TOO_SLOW,
+        TOO_LARGE,
+        MALFORMED,
+        RAPID_RESET,
+        FOREIGN_ORIGIN,
+        WRONG_PASSWORD,
+        LOGIN_THROTTLED
+    }
+
+    private record Counter(String reason, LongAdder total, AtomicLong nextLineNanos) {}
+
+    private final Map<Kind, Counter> counters = new EnumMap<>(Kind.class);
+
+    /** Adds the counters to the metrics. */
+    public Refusals(TextMetrics metrics) {
+        for (Kind kind : Kind.values()) {
+            Counter counter = new Counter(
+                    kind.name().toLowerCase(Locale.ROOT), new LongAdder(), new AtomicLong(System.nanoTime()));
+            counters.put(kind, counter);
+            metrics.counter(
+                    "mandate_client_refusals_total",
+                    "Connections and requests that the node has refused for its protection.",
+                    Labels.of("reason", counter.reason),
+                    counter.total::doubleValue);
+        }
+    }
+
+    /** Counts a refusal; {@code detail} may contain what the client has sent. */
+    public void add(Kind kind, @Nullable SocketAddress from, @Nullable String detail) {
+        Counter counter = requireNonNull(counters.get(kind));
+        counter.total.increment();
+        long dueNanos = counter.nextLineNanos.get();
+        long nowNanos = System.nanoTime();
+        if (nowNanos - dueNanos >= 0 && counter.nextLineNanos.compareAndSet(dueNanos, nowNanos + LINE_INTERVAL_NANOS)) {
+            LOG.warn(
+                    "client-refused reason={} from={} detail={} total={}",
+                    counter.reason,
+                    from,
+                    Quoted.of(detail),
+                    counter.total.sum());
+        }
+    }
+}

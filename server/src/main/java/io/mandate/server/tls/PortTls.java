@@ -1,0 +1,188 @@
+package io.mandate.server.tls;
+
+import io.mandate.server.files.PrivateFiles;
+import io.mandate.server.loop.WorkerPools;
+import io.mandate.tls.Pem;
+import io.mandate.tls.PemFiles;
+import io.mandate.tls.Reloading;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * TLS for the connections of one port. New connections use the files as they were last read; those that exist stay as
+ * they are. The computations of handshakes run on threads of this port, so that clients can delay neither heartbeats
+ * nor the handshakes of members. Thread-safe.
+ */
+public final class PortTls implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);
+
+    /** A few seconds of work; a connection beyond it is closed. */
+    private static final int HANDSHAKES_WAITING_MAX = 1_024;
+
+    private static final List<String> TLS13_SUITES =
+            List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+    /** HTTP/2 carries only gRPC here, whose clients offer nothing else. Browsers and curl offer both. */
+    private static final ApplicationProtocolConfig HTTP1_FIRST = new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            ApplicationProtocolNames.HTTP_1_1,
+            ApplicationProtocolNames.HTTP_2);
+
+    /** New contexts know no earlier session, so a revoked certificate cannot resume one. */
+    private record Loaded(SslContext listening, SslContext connecting, Instant expiry) {}
+
+    private final String port;
+    private final boolean mutual;
+    private final Reloading<Loaded> loaded;
+    private final ThreadPoolExecutor handshakes;
+
+    /**
+     * Reads the files.
+     *
+     * @param port "client" or "peer"
+     * @param hosts those of the port's URLs, for a self-signed certificate
+     * @throws IOException if a file or a cipher suite cannot be used; the message names it
+     */
+    public PortTls(String port, TlsOptions options, Path dataDirectory, List<String> hosts) throws IOException {
+        this.port = port;
+        this.mutual = options.trust() != null;
+        try {
+            Path certificate =
+                    options.certificate() == null ? selfSigned(port, dataDirectory, hosts) : options.certificate();
+            Path key = options.key() == null ? certificate : options.key();
+            List<Path> files = new ArrayList<>(List.of(certificate, key));
+            if (options.trust() != null) {
+                files.add(options.trust().authorities());
+                Optional.ofNullable(options.trust().revoked()).ifPresent(files::add);
+            }
+            this.loaded = new Reloading<>(files, () -> load(certificate, key, options));
+        } catch (IllegalArgumentException unusable) {
+            throw new IOException("TLS of the " + port + " port: " + unusable.getMessage(), unusable);
+        }
+        this.handshakes =
+                WorkerPools.bounded(port + "-handshakes", WorkerPools.HALF_OF_PROCESSORS, HANDSHAKES_WAITING_MAX);
+    }
+
+    /** One file with certificate and key, which is made again when it has expired or lacks a host. */
+    private static Path selfSigned(String port, Path dataDirectory, List<String> hosts) throws IOException {
+        Path file = dataDirectory.resolve("self-signed-" + port + ".pem");
+        LOG.warn("certificate-self-signed port={} effect=\"connections are encrypted, not authenticated\"", port);
+        if (Files.exists(file)) {
+            X509Certificate present = PemFiles.read(file, Pem::certificates).get(0);
+            if (present.getNotAfter().toInstant().isAfter(Instant.now())
+                    && hosts.stream().allMatch(host -> CertificateNames.isValidFor(present, host))) {
+                return file;
+            }
+        }
+        PrivateFiles.createDirectory(dataDirectory);
+        return CertifiedKey.selfSigned("mandate", hosts).write(file);
+    }
+
+    private static Loaded load(Path certificate, Path key, TlsOptions options) {
+        PrivateFiles.checkKey(key);
+        KeyManagerFactory keys = PemFiles.keys(certificate, key);
+        Instant expiry = PemFiles.read(certificate, Pem::certificates)
+                .get(0)
+                .getNotAfter()
+                .toInstant();
+        if (expiry.isBefore(Instant.now())) {
+            LOG.warn("certificate-expired file={} at={}", certificate, expiry);
+        }
+        SslContextBuilder listening = SslContextBuilder.forServer(keys).applicationProtocolConfig(HTTP1_FIRST);
+        SslContextBuilder connecting = SslContextBuilder.forClient().keyManager(keys);
+        if (options.trust() == null) {
+            connecting.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
+        } else {
+            TrustManager trust = new CertificateChecks(options.trust());
+            listening.trustManager(trust).clientAuth(ClientAuth.REQUIRE);
+            connecting.trustManager(trust).endpointIdentificationAlgorithm("HTTPS");
+        }
+        return new Loaded(build(listening, options), build(connecting, options), expiry);
+    }
+
+    private static SslContext build(SslContextBuilder builder, TlsOptions options) {
+        List<String> suites = options.cipherSuites().isEmpty() ? Http2SecurityUtil.CIPHERS : options.cipherSuites();
+        try {
+            SslContext context = builder.protocols(options.protocols())
+                    .ciphers(Stream.concat(TLS13_SUITES.stream(), suites.stream())
+                            .distinct()
+                            .toList())
+                    .build();
+            // Refuses unknown suites now, and loads the classes that the first connection would load on the loop.
+            context.newEngine(ByteBufAllocator.DEFAULT).beginHandshake();
+            return context;
+        } catch (SSLException | IllegalArgumentException refused) {
+            throw new IllegalArgumentException(
+                    options.protocols() + " cannot be served with the cipher suites " + suites + ": "
+                            + refused.getMessage(),
+                    refused);
+        }
+    }
+
+    /** Whether the other side of each connection has proven who it is. */
+    public boolean isMutual() {
+        return mutual;
+    }
+
+    /** When the certificate in use expires. */
+    public Instant expiry() {
+        return loaded.get().expiry();
+    }
+
+    /** The handler for a connection that was accepted. */
+    public SslHandler accepted(Channel channel) {
+        return loaded.get().listening().newHandler(channel.alloc(), handshakes);
+    }
+
+    /** The handler for a connection to an address, for whose host the other side's certificate must be valid. */
+    public SslHandler connecting(Channel channel, InetSocketAddress address) {
+        return loaded.get()
+                .connecting()
+                .newHandler(channel.alloc(), address.getHostString(), address.getPort(), handshakes);
+    }
+
+    /** Reads the files again if they have changed. Blocks. */
+    public void reload() {
+        try {
+            if (loaded.reload()) {
+                LOG.info("certificates-reloaded port={} expiry={}", port, expiry());
+            }
+        } catch (RuntimeException unusable) {
+            LOG.warn(
+                    "certificates-not-reloaded port={} cause=\"{}; the earlier files stay in use\"",
+                    port,
+                    unusable.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        handshakes.shutdownNow();
+    }
+}

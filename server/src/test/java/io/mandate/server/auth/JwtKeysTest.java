@@ -1,0 +1,45 @@
+package io.mandate.server.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.keyspace.api.AuthState;
+import io.mandate.server.tls.CertifiedKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JwtKeysTest {
+    @TempDir
+    private Path directory;
+
+    private Path key(String name) throws IOException {
+        return CertifiedKey.selfSigned(name, List.of()).write(directory.resolve(name));
+    }
+
+    @Test
+    void onlyTheOwnKeyAndMethodAreAccepted() throws IOException {
+        Path own = key("own");
+        Path other = key("other");
+        String token = new JwtKeys(new AuthOptions.Jwt("ES256", own, own)).sign("app", 7, 5_000);
+        JwtKeys verifier = new JwtKeys(new AuthOptions.Jwt("ES256", null, own));
+        assertThat(verifier.verify(token)).contains(new Tokens.Token("app", AuthState.versionOf(7, true), 5_000));
+
+        String unsigned = "eyJhbGciOiJub25lIn0." + token.split("\\.", -1)[1] + ".";
+        assertThat(List.of(
+                        unsigned,
+                        "",
+                        "a.b.c",
+                        new JwtKeys(new AuthOptions.Jwt("ES256", other, other)).sign("app", 7, 5_000),
+                        new JwtKeys(new AuthOptions.Jwt("HS256", own, null)).sign("app", 7, 5_000)))
+                .allSatisfy(forged -> assertThat(verifier.verify(forged)).isEmpty());
+        assertThatThrownBy(() -> new JwtKeys(new AuthOptions.Jwt("ES256", own, other)))
+                .hasMessageContaining("is not the public key of");
+        assertThatThrownBy(() -> new JwtKeys(new AuthOptions.Jwt("RS256", own, own)))
+                .hasMessageContaining("cannot sign by RS256");
+        assertThatThrownBy(() -> new JwtKeys(new AuthOptions.Jwt("none", own, own)))
+                .hasMessageContaining("is unknown");
+    }
+}

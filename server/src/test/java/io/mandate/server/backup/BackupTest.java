@@ -1,0 +1,128 @@
+package io.mandate.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyspaceLimits;
+import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.FreePorts;
+import io.mandate.server.files.PrivateFiles;
+import io.mandate.server.meter.TextMetrics;
+import io.mandate.server.raft.RaftHost;
+import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.ReplicaOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupTest {
+    @TempDir
+    private Path directory;
+
+    private ReplicaOptions member(String data) throws IOException {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.one());
+        return new ReplicaOptions(
+                "only",
+                7,
+                1,
+                Map.of(1L, address),
+                address,
+                directory.resolve(data),
+                false,
+                RaftSettings.ofGroups(2),
+                "http",
+                null);
+    }
+
+    private static Request put() {
+        return Request.of(TxnOperation.Put.of(Bytes.utf8("k"), Bytes.utf8("v")));
+    }
+
+    private Path save() throws IOException {
+        Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
+        keyspace.apply(1, 1, put());
+        try (Backup backup =
+                new Backup(7, List.of(new Keyspace(KeyspaceLimits.DEFAULT).capture(), keyspace.capture()))) {
+            PrivateFiles.write(directory.resolve("backup"), backup::writeTo);
+        }
+        return directory.resolve("backup");
+    }
+
+    @Test
+    void everyDamagedAndEveryMissingByteIsNoticed() throws IOException {
+        Path file = save();
+        byte[] whole = Files.readAllBytes(file);
+        for (int i = 0; i < whole.length; i++) {
+            byte[] damaged = whole.clone();
+            damaged[i] ^= 1;
+            for (byte[] content : List.of(damaged, Arrays.copyOf(whole, i))) {
+                Files.write(file, content);
+                assertThatThrownBy(() -> BackupFile.open(file))
+                        .hasMessageMatching(".*(is no snapshot|checksum is wrong).*");
+            }
+        }
+    }
+
+    @Test
+    void anInterruptedRestoreIsNoNodeAndCanBeRepeatedButAFinishedOneIsKept() throws IOException {
+        BackupFile backup = BackupFile.open(save());
+        ReplicaOptions member = member("data");
+        byte[] whole = Files.readAllBytes(backup.file());
+        Files.write(backup.file(), Arrays.copyOf(whole, 100));
+        assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member))
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> new RaftHost(member)).hasMessageContaining("was interrupted");
+
+        Files.write(backup.file(), whole);
+        long cluster = Restore.fromBackup(backup, Recovery.SAFE, member);
+        assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member))
+                .hasMessageContaining("is not empty");
+        assertThat(Restore.fromBackup(backup, new Recovery(0, false, false), member("other")))
+                .isNotIn(cluster, 7L);
+        try (RaftHost host = new RaftHost(member)) {
+            host.start();
+            assertThat(host.replicas())
+                    .map(replica -> replica.keyspace().revision())
+                    .containsExactly(1L, 2L);
+            assertThatThrownBy(() -> Restore.forceNewCluster(member)).hasMessageContaining("in use");
+        }
+        assertThatThrownBy(() -> Restore.forceNewCluster(member("typo"))).hasMessageContaining("has no data");
+    }
+
+    @Test
+    void ownFilesAreKeptByNumberAndAgeAndANewStoreSavesNone() throws IOException {
+        Path files = Files.createDirectory(directory.resolve("backups"));
+        String foreign = "19700101T000000Z-2.snapshot";
+        Files.createFile(files.resolve(foreign));
+        Files.createFile(files.resolve("19700101T000000Z-1.snapshot.42.part"));
+        try (RaftHost host = new RaftHost(member("data"));
+                ScheduledBackups backups = new ScheduledBackups(
+                        new BackupSchedule(files, Duration.ofHours(1), 2, Duration.ofSeconds(10)),
+                        host.replicas(),
+                        new TextMetrics())) {
+            host.start();
+            assertThat(backups.save(Instant.EPOCH)).isFalse();
+            host.replicas().get(1).propose(put()).join();
+            for (int second = 1; second <= 3; second++) {
+                backups.save(Instant.ofEpochSecond(second));
+            }
+            assertThat(files.toFile().list())
+                    .containsOnly(foreign, "19700101T000002Z-1.snapshot", "19700101T000003Z-1.snapshot");
+            backups.save(Instant.ofEpochSecond(59));
+            assertThat(files.toFile().list()).containsOnly(foreign, "19700101T000059Z-1.snapshot");
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.mandate.server.http;
+
+import static io.mandate.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.mandate.etcdapi.WatchResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class JsonGatewayTest {
+    @AutoClose
+    private final PortFixture port = new PortFixture(PortLimits.DEFAULT, 1, Set.of("https://console.example"));
+
+    JsonGatewayTest() throws IOException {}
+
+    private static String post(String path, String header, String body) {
+        return "POST " + path + " HTTP/1.1\r\n" + header + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+    }
+
+    private String range(String header, String body) throws IOException {
+        return port.connect().send(post("/v3/kv/range", header, body)).response();
+    }
+
+    @Test
+    void requestsOfOneConnectionAreAnsweredInOrderUnderAllPrefixes() throws IOException {
+        RawConnection connection = port.connect()
+                .send(post("/v3beta/kv/range", "A: b", "{\"key\":\"aw==\",\"new\":1}")
+                        + post("/v3/kv/put", "A: b", "")
+                        + post("/v3alpha/kv/range", "A: b", ""))
+                .get("/v3/kv/range");
+        assertThat(connection.response()).endsWith("{\"count\":\"7\"}");
+        assertThat(connection.response()).startsWith("HTTP/1.1 404").contains("\"code\":5");
+        assertThat(connection.response()).startsWith("HTTP/1.1 200");
+        assertThat(connection.response()).startsWith("HTTP/1.1 501");
+        assertThat(port.calls).containsExactly("range k", "range ");
+    }
+
+    @Test
+    void wrongBodiesReachNoServiceAndTellNothingOfTheServer() throws IOException {
+        for (String body : List.of(
+                "{",
+                "[]",
+                "7",
+                "{\"key\":\"*\"}",
+                "{\"sort_order\":\"UP\"}",
+                "{\"limit\":{}}",
+                "{\"limit\":1e999999999}",
+                "{\"limit\":\"1e99999999\"}",
+                "{\"limit\":\"" + "9".repeat(1_000_000) + "\"}",
+                "[".repeat(100_000))) {
+            assertThat(range("A: b", body)).startsWith("HTTP/1.1 400").doesNotContain("Exception", "com.google");
+        }
+        assertThat(range("A: b", "{\"key\":\"" + "a".repeat(2 * PortFixture.MESSAGE_BYTES_MAX) + "\"}"))
+                .startsWith("HTTP/1.1 429");
+        assertThat(port.calls).isEmpty();
+    }
+
+    @Test
+    void aPageOfAnotherOriginCannotCall() throws IOException {
+        assertThat(range("Origin: https://other.example", ""))
+                .startsWith("HTTP/1.1 403")
+                .doesNotContain("allow-origin");
+        assertThat(port.calls).isEmpty();
+        assertThat(range("Origin: https://console.example", ""))
+                .contains("200 OK", "allow-origin: https://console.example");
+    }
+
+    @Test
+    void aStreamHasAChunkForEachMessageAndOneForItsError() throws Exception {
+        RawConnection connection = port.connect().send(post("/v3/watch", "Connection: close", "{}"));
+        StreamObserver<WatchResponse> stream = port.nextStream();
+        stream.onNext(WatchResponse.newBuilder().setCreated(true).build());
+        stream.onError(Status.UNAVAILABLE.asRuntimeException());
+        assertThat(connection.rest())
+                .contains("200 OK", "\r\n1c\r\n{\"result\":{\"created\":true}}\n\r\n", "{\"error\":{\"code\":14")
+                .endsWith("\r\n0\r\n\r\n");
+    }
+
+    @Test
+    void aStreamWaitsForItsReaderAndEndsWithItsConnection() throws Exception {
+        RawConnection connection = port.connect().send(post("/v3/watch", "A: b", "{}"));
+        ServerCallStreamObserver<WatchResponse> stream = (ServerCallStreamObserver<WatchResponse>) port.nextStream();
+        int bytes = 16 << 20;
+        stream.onNext(
+                WatchResponse.newBuilder().setCancelReason("x".repeat(bytes)).build());
+        assertThat(stream.isReady()).isFalse();
+        connection.bytes(bytes);
+        eventually("readiness", stream::isReady);
+        connection.close();
+        eventually("the cancellation", () -> port.calls.contains("cancelled"));
+    }
+}
