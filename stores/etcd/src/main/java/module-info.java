@@ -5,6 +5,9 @@ module io.mandate.store.etcd {
     requires transitive io.mandate.election;
     requires transitive io.grpc;
     requires io.mandate.etcdapi;
+    requires io.mandate.tls;
+    requires io.netty.buffer;
+    requires io.netty.handler;
     requires com.google.protobuf;
     requires io.grpc.netty;
     requires io.grpc.stub;

@@ -59,7 +59,7 @@ public record Endpoint(String host, int port, boolean encrypted) {
 
     /**
      * Reads the endpoints of one store: each text names one, or several with commas between them. Blanks, empty parts
-     * and repetitions are ignored.
+     * and repetitions are ignored. An endpoint without a scheme has that of the one before it in its text.
      *
      * @throws IllegalArgumentException if there is none, more than {@value EtcdOptions#ENDPOINTS_MAX}, or a malformed
      *     one; the message names it and the right form
@@ -67,9 +67,12 @@ public record Endpoint(String host, int port, boolean encrypted) {
     public static List<Endpoint> parseAll(List<String> texts) {
         Set<Endpoint> endpoints = new LinkedHashSet<>();
         for (String text : texts) {
+            boolean encrypted = false;
             for (String part : text.split(",", -1)) {
                 if (!part.isBlank()) {
-                    endpoints.add(parse(part));
+                    Endpoint endpoint = parse(part);
+                    encrypted = part.contains("://") ? endpoint.encrypted : encrypted;
+                    endpoints.add(new Endpoint(endpoint.host, endpoint.port, encrypted));
                 }
             }
         }

@@ -10,8 +10,9 @@ import java.util.List;
  *     between them; kept as URLs. Tried in turn
  * @param requestTimeout after which an operation fails; 100 ms to 60 s. After a third of it the next endpoint is tried
  * @param group of a Mandate with several, 0 to {@value #GROUP_MAX}; 0 with an etcd
+ * @param security certificates and credentials
  */
-public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int group) {
+public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int group, EtcdSecurity security) {
     /** No cluster has more members. */
     public static final int ENDPOINTS_MAX = 32;
 
@@ -39,16 +40,32 @@ public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int g
 
     /** With the default timeout, in group 0. */
     public static EtcdOptions of(List<String> endpoints) {
-        return new EtcdOptions(endpoints, REQUEST_TIMEOUT_DEFAULT, 0);
+        return new EtcdOptions(endpoints, REQUEST_TIMEOUT_DEFAULT, 0, EtcdSecurity.NONE);
+    }
+
+    /**
+     * Reads an address such as {@code etcds://a:2379,b:2379?cacert=ca.pem&user=billing&password-file=secret}. The
+     * parameters are {@code cacert}, {@code cert} with {@code key}, and {@code user} with {@code password-file}, whose
+     * first line is read for each login. Their values are encoded as in a URL.
+     *
+     * @throws IllegalArgumentException if an endpoint or a parameter is wrong
+     */
+    public static EtcdOptions ofAddress(String address) {
+        return EtcdAddress.parse(address);
+    }
+
+    /** With certificates or credentials. */
+    public EtcdOptions withSecurity(EtcdSecurity other) {
+        return new EtcdOptions(endpoints, requestTimeout, group, other);
     }
 
     /** With another timeout. */
     public EtcdOptions withRequestTimeout(Duration timeout) {
-        return new EtcdOptions(endpoints, timeout, group);
+        return new EtcdOptions(endpoints, timeout, group, security);
     }
 
     /** In another group. {@link EtcdStore#connectFor} finds the one of an election by itself. */
     public EtcdOptions withGroup(int number) {
-        return new EtcdOptions(endpoints, requestTimeout, number);
+        return new EtcdOptions(endpoints, requestTimeout, number, security);
     }
 }

@@ -21,17 +21,17 @@ import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
+import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseRevokeRequest;
-import io.mandate.etcdapi.MaintenanceGrpc;
+import io.mandate.etcdapi.MemberListRequest;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.RequestOp;
 import io.mandate.etcdapi.ResponseOp;
-import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.TxnResponse;
 import java.nio.charset.StandardCharsets;
@@ -113,15 +113,16 @@ public final class EtcdStore implements LeaseStore {
      * Connects to a store, and finds out whether it is a Mandate or an etcd.
      *
      * @throws StoreException if no endpoint answers within 10 s, or the request time-out if that is longer; if all
-     *     refuse connections, already after the request time-out
+     *     refuse connections, already after the request time-out; at once if the store refuses the user
+     * @throws IllegalArgumentException if a certificate or a key cannot be used
      */
     public static EtcdStore connect(EtcdOptions options) {
-        List<ManagedChannel> channels = Endpoint.parseAll(options.endpoints()).stream()
-                .<ManagedChannel>map(endpoint -> endpoint.channelBuilder()
-                        .maxInboundMessageSize(RESPONSE_BYTES_MAX)
-                        .directExecutor()
-                        .build())
-                .toList();
+        List<ManagedChannel> channels =
+                options.security().channelBuilders(Endpoint.parseAll(options.endpoints())).stream()
+                        .map(builder -> builder.maxInboundMessageSize(RESPONSE_BYTES_MAX)
+                                .directExecutor()
+                                .build())
+                        .toList();
         try {
             return new EtcdStore(
                     channels, String.join(",", options.endpoints()), options.requestTimeout(), options.group());
@@ -136,7 +137,7 @@ public final class EtcdStore implements LeaseStore {
      * {@code connect("http://10.0.0.1:2379,http://10.0.0.2:2379")}.
      */
     public static EtcdStore connect(String endpoints) {
-        return connect(EtcdOptions.of(List.of(endpoints)));
+        return connect(EtcdOptions.ofAddress(endpoints));
     }
 
     /**
@@ -203,6 +204,16 @@ public final class EtcdStore implements LeaseStore {
                 return greet(channel, patienceMillis, group);
             } catch (StatusRuntimeException failed) {
                 Status.Code why = failed.getStatus().getCode();
+                String text = failed.getStatus().getDescription();
+                if (why == Status.Code.UNAUTHENTICATED || EtcdSecurity.isTokenRefused(text)) {
+                    if (asked < Unary.TOKENS_MAX && EtcdSecurity.isTokenRefused(text)) {
+                        continue;
+                    }
+                    throw new StoreException(
+                            "the store at " + endpoints.name() + " refuses this client (" + text
+                                    + "): check its user and password, or its certificate",
+                            failed);
+                }
                 if (why == Status.Code.INVALID_ARGUMENT) {
                     throw new StoreException(
                             "the store at " + endpoints.name() + " refuses group " + group + ": "
@@ -218,6 +229,7 @@ public final class EtcdStore implements LeaseStore {
                 if (waitedMillis >= waitMillis) {
                     throw new StoreException(
                             "no store answers at " + endpoints.name() + " in " + waitedMillis + " ms (" + why
+                                    + Unary.tlsFailure(failed.getStatus())
                                     + "): is it running, and is that its address?",
                             failed);
                 }
@@ -237,9 +249,10 @@ public final class EtcdStore implements LeaseStore {
                         channel,
                         MetadataUtils.newAttachHeadersInterceptor(StoreMetadata.hello()),
                         MetadataUtils.newCaptureMetadataInterceptor(headers, trailers)),
-                MaintenanceGrpc.getStatusMethod(),
+                // The status is for root only.
+                ClusterGrpc.getMemberListMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(patienceMillis, TimeUnit.MILLISECONDS),
-                StatusRequest.getDefaultInstance());
+                MemberListRequest.getDefaultInstance());
         return groupsOf(headers.get(), group);
     }
 

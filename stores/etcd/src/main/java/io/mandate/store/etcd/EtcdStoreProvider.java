@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Opens Mandate and etcd by addresses such as {@code etcd://a:2379,b:2379}, or {@code etcds://} with TLS. In a store
- * with several groups it uses the first: see {@link EtcdStore#connectFor}.
+ * Opens Mandate and etcd by addresses such as {@code etcd://a:2379,b:2379}, or {@code etcds://} with TLS;
+ * {@link EtcdOptions#ofAddress} has the parameters. In a store with several groups it uses the first: see
+ * {@link EtcdStore#connectFor}.
  */
 public final class EtcdStoreProvider implements StoreProvider {
     @Override
@@ -23,6 +24,6 @@ public final class EtcdStoreProvider implements StoreProvider {
     /** Waits for the first member that answers, as {@link EtcdStore#connect(EtcdOptions)} does. */
     @Override
     public LeaseStore open(String address, Duration timeout) {
-        return EtcdStore.connect(EtcdOptions.of(List.of(address)).withRequestTimeout(timeout));
+        return EtcdStore.connect(EtcdOptions.ofAddress(address).withRequestTimeout(timeout));
     }
 }

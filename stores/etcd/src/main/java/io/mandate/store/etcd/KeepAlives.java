@@ -1,6 +1,7 @@
 package io.mandate.store.etcd;
 
 import io.grpc.Channel;
+import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.mandate.election.store.StoreException;
@@ -29,7 +30,23 @@ final class KeepAlives implements AutoCloseable {
     }
 
     /** The time to live in seconds by the store's answer; 0 if there is no such lease. */
-    synchronized CompletableFuture<Long> renew(long leaseId) {
+    CompletableFuture<Long> renew(long leaseId) {
+        return renew(leaseId, Unary.TOKENS_MAX);
+    }
+
+    /** A stream ends with the token that it began with; the next one has another. */
+    private CompletableFuture<Long> renew(long leaseId, int tokens) {
+        return send(leaseId)
+                .exceptionallyCompose(failure -> tokens > 1 && isTokenRefused(failure)
+                        ? renew(leaseId, tokens - 1)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean isTokenRefused(Throwable failure) {
+        return EtcdSecurity.isTokenRefused(Status.fromThrowable(failure).getDescription());
+    }
+
+    private synchronized CompletableFuture<Long> send(long leaseId) {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         if (closed) {
             answer.completeExceptionally(endpoints.closedHere());
@@ -109,7 +126,9 @@ final class KeepAlives implements AutoCloseable {
         }
 
         void fail(Throwable why) {
-            endpoints.leave(channel);
+            if (!isTokenRefused(why)) {
+                endpoints.leave(channel);
+            }
             StoreException failure = new StoreException(
                     "renewals to the store at " + endpoints.name() + " broke off: " + why.getMessage(), why);
             waiting.values().forEach(answers -> answers.forEach(answer -> answer.completeExceptionally(failure)));

@@ -12,10 +12,13 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Requests with one answer. They are sent again, to another endpoint, until the timeout. Thread-safe. */
@@ -25,6 +28,9 @@ final class Unary {
 
     /** Between attempts, so that a store without a leader is not flooded. */
     static final long RETRY_PAUSE_MILLIS = 25;
+
+    /** With how many tokens one request is sent: the last one, a newer one, and one from a login of its own. */
+    static final int TOKENS_MAX = 3;
 
     /** After these, either the outcome of the request is unknown, or another attempt may succeed. */
     private static final Set<Status.Code> WORTH_REPEATING = Set.of(
@@ -79,6 +85,7 @@ final class Unary {
         private final CompletableFuture<A> answer;
         private final long endNanos = System.nanoTime() + timeout.toNanos();
         private int attempt;
+        private int tokens;
 
         Attempts(
                 MethodDescriptor<Q, A> method,
@@ -127,6 +134,10 @@ final class Unary {
                 answer.completeExceptionally(endpoints.closedHere());
                 return;
             }
+            if (EtcdSecurity.isTokenRefused(status.getDescription()) && ++tokens < TOKENS_MAX) {
+                next();
+                return;
+            }
             if (!WORTH_REPEATING.contains(status.getCode())) {
                 answer.completeExceptionally(status.asRuntimeException());
                 return;
@@ -147,10 +158,19 @@ final class Unary {
                 ? ""
                 : " (" + status.getCode()
                         + (status.getDescription() == null ? "" : ": " + status.getDescription())
-                        + ")";
+                        + tlsFailure(status) + ")";
         return new StoreException(
                 "the store at " + endpoints.name() + " did not answer within " + timeout.toMillis() + " ms" + reason
                         + ": check that a majority of its nodes is running, and that they can reach each other",
                 status.asRuntimeException());
+    }
+
+    /** Why TLS has failed, after a comma; empty if it has not. */
+    static String tlsFailure(Status status) {
+        return Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause)
+                .filter(SSLException.class::isInstance)
+                .map(cause -> ", TLS: " + cause.getMessage())
+                .findFirst()
+                .orElse("");
     }
 }

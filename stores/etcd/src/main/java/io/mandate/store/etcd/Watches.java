@@ -174,6 +174,10 @@ final class Watches implements AutoCloseable {
 
         @Override
         public void onNext(WatchResponse response) {
+            if (response.getCanceled() && EtcdSecurity.isTokenRefused(response.getCancelReason())) {
+                end(); // the next stream has another token
+                return;
+            }
             affected(response).forEach(Runnable::run);
         }
 

@@ -1,8 +1,10 @@
 package io.mandate.store.etcd;
 
+import io.grpc.ManagedChannel;
 import io.mandate.server.FreePorts;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
+import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.raft.RaftSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,12 +28,17 @@ final class EmbeddedNode implements AutoCloseable {
 
     /** Starts the node, and waits until it is ready. */
     EmbeddedNode(int groups) {
+        this(groups, AuthOptions.DEFAULT);
+    }
+
+    EmbeddedNode(int groups, AuthOptions auth) {
         try {
             directory = Files.createTempDirectory("mandate-embedded");
             port = FreePorts.one();
             node = Node.start(NodeOptions.builder("only", directory)
                     .listenClientUrls(List.of(URI.create("http://127.0.0.1:" + port)))
                     .listenPeerUrl(URI.create("http://127.0.0.1:" + FreePorts.one()))
+                    .auth(auth)
                     .raft(RaftSettings.ofGroups(groups))
                     .build());
         } catch (IOException failed) {
@@ -46,6 +53,10 @@ final class EmbeddedNode implements AutoCloseable {
 
     String address() {
         return "http://127.0.0.1:" + port;
+    }
+
+    ManagedChannel channel() {
+        return node.inProcess().channel();
     }
 
     EtcdStore inProcess() {

@@ -1,6 +1,7 @@
 package io.mandate.store.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,17 @@ class EtcdOptionsTest {
         endpoints.add("http://127.0.0.1:1002");
 
         assertThat(options)
-                .isEqualTo(new EtcdOptions(List.of("http://127.0.0.1:1001"), EtcdOptions.REQUEST_TIMEOUT_DEFAULT, 0));
-        assertThat(derived).isEqualTo(new EtcdOptions(options.endpoints(), Duration.ofSeconds(9), 3));
+                .isEqualTo(new EtcdOptions(
+                        List.of("http://127.0.0.1:1001"), EtcdOptions.REQUEST_TIMEOUT_DEFAULT, 0, EtcdSecurity.NONE));
+        assertThat(derived)
+                .isEqualTo(new EtcdOptions(options.endpoints(), Duration.ofSeconds(9), 3, EtcdSecurity.NONE));
+    }
+
+    @Test
+    void allMembersOfAnEncryptedAddressAreEncrypted() {
+        assertThat(EtcdOptions.ofAddress("etcds://a:1,b:2").endpoints()).containsExactly("https://a:1", "https://b:2");
+        assertThatThrownBy(() -> EtcdOptions.ofAddress("etcd://a:1?password=secret"))
+                .hasMessageContaining("password-file")
+                .hasMessageNotContaining("secret");
     }
 }

@@ -1,0 +1,219 @@
+package io.mandate.store.etcd;
+
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.mandate.etcdapi.AuthGrpc;
+import io.mandate.etcdapi.AuthenticateRequest;
+import io.mandate.etcdapi.WatchResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One user's token for all members of a store. A call waits for a login only if there is no token; one that is half
+ * used up is replaced in the background when the next message is sent, be it a renewal. Thread-safe.
+ */
+final class Login {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Pattern EXPIRY = Pattern.compile("\"exp\"\\s*:\\s*(\\d{1,12})");
+    private static final long LOGIN_SECONDS_MAX = 10;
+
+    /**
+     * A simple token lasts while it is used, but on the other members only for their time to live: 5 minutes by
+     * default.
+     */
+    private static final long RENEW_MILLIS_MAX = 120_000;
+
+    /** Between logins that nobody waits for, and after a refused one. */
+    private static final long PAUSE_MILLIS = 500;
+
+    /** @param text empty while the store has authentication disabled */
+    private record Token(String text, long renewNanos) {}
+
+    private final Supplier<EtcdCredentials> credentials;
+    private final AtomicReference<@Nullable Token> current = new AtomicReference<>();
+
+    Login(Supplier<EtcdCredentials> credentials) {
+        this.credentials = credentials;
+    }
+
+    /** Each channel logs in for itself, so that no call waits for another member, which may hang. */
+    ClientInterceptor forOneMember() {
+        return new MemberLogin();
+    }
+
+    private static long after(long millis) {
+        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /** Half of the time that a JWT has left. */
+    private static long renewMillis(String token) {
+        String[] parts = token.split("\\.", -1);
+        try {
+            Matcher expiry = EXPIRY.matcher(
+                    parts.length == 3
+                            ? new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8)
+                            : "");
+            long leftMillis = expiry.find() ? Long.parseLong(expiry.group(1)) * 1_000 - System.currentTimeMillis() : 0;
+            return leftMillis > 0 ? leftMillis / 2 : RENEW_MILLIS_MAX;
+        } catch (IllegalArgumentException noJwt) {
+            return RENEW_MILLIS_MAX;
+        }
+    }
+
+    private final class MemberLogin implements ClientInterceptor {
+        private @Nullable CompletableFuture<Token> latest;
+        private volatile long pauseEndNanos = System.nanoTime();
+
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            CompletableFuture<Token> token = token(next);
+            return new SimpleForwardingClientCall<>(
+                    next.newCall(method, options.withCallCredentials(new Presented(token)))) {
+                @Override
+                public void start(Listener<A> listener, Metadata headers) {
+                    super.start(forgettingRefused(listener, token), headers);
+                }
+
+                @Override
+                public void sendMessage(Q message) {
+                    renewIfDue(next);
+                    super.sendMessage(message);
+                }
+            };
+        }
+
+        private CompletableFuture<Token> token(Channel channel) {
+            Token token = current.get();
+            return token == null ? logIn(channel) : CompletableFuture.completedFuture(token);
+        }
+
+        private void renewIfDue(Channel channel) {
+            Token token = current.get();
+            long nowNanos = System.nanoTime();
+            if (token != null && nowNanos - token.renewNanos >= 0 && nowNanos - pauseEndNanos >= 0) {
+                pauseEndNanos = after(PAUSE_MILLIS);
+                logIn(channel);
+            }
+        }
+
+        private synchronized CompletableFuture<Token> logIn(Channel channel) {
+            if (latest == null
+                    || (latest.isDone()
+                            && (!latest.isCompletedExceptionally() || System.nanoTime() - pauseEndNanos >= 0))) {
+                latest = CompletableFuture.supplyAsync(
+                        () -> {
+                            String text = authenticate(channel);
+                            Token token = new Token(text, after(renewMillis(text)));
+                            current.set(token);
+                            return token;
+                        },
+                        task -> {
+                            Thread thread = new Thread(task, "mandate-login");
+                            thread.setDaemon(true);
+                            thread.start();
+                        });
+            }
+            return latest;
+        }
+
+        private String authenticate(Channel channel) {
+            try {
+                EtcdCredentials given = credentials.get();
+                return AuthGrpc.newBlockingStub(channel)
+                        .withInterceptors(StoreMetadata.requiringLeader())
+                        .withDeadlineAfter(LOGIN_SECONDS_MAX, TimeUnit.SECONDS)
+                        .authenticate(AuthenticateRequest.newBuilder()
+                                .setName(given.user())
+                                .setPassword(given.password())
+                                .build())
+                        .getToken();
+            } catch (StatusRuntimeException failed) {
+                String text = String.valueOf(failed.getStatus().getDescription());
+                if (text.endsWith("authentication is not enabled")) {
+                    return "";
+                }
+                throw text.contains("authentication failed")
+                                || failed.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
+                        ? refusal(text, null)
+                        : Status.UNAVAILABLE
+                                .withDescription(text)
+                                .withCause(failed.getCause())
+                                .asRuntimeException();
+            } catch (RuntimeException failed) {
+                throw refusal("the supplier of credentials has failed: " + failed, failed);
+            }
+        }
+
+        /** gRPC does not let credentials fail with the store's own code, INVALID_ARGUMENT. */
+        private StatusRuntimeException refusal(String text, @Nullable Throwable cause) {
+            pauseEndNanos = after(PAUSE_MILLIS);
+            return Status.UNAUTHENTICATED.withDescription(text).withCause(cause).asRuntimeException();
+        }
+    }
+
+    private <A> ClientCall.Listener<A> forgettingRefused(
+            ClientCall.Listener<A> listener, CompletableFuture<Token> token) {
+        return new SimpleForwardingClientCallListener<>(listener) {
+            @Override
+            public void onMessage(A message) {
+                if (message instanceof WatchResponse watch && watch.getCanceled()) {
+                    forgetIf(watch.getCancelReason());
+                }
+                super.onMessage(message);
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+                forgetIf(status.getDescription());
+                super.onClose(status, trailers);
+            }
+
+            private void forgetIf(@Nullable String reason) {
+                if (EtcdSecurity.isTokenRefused(reason)) {
+                    token.thenAccept(refused -> current.compareAndSet(refused, null));
+                }
+            }
+        };
+    }
+
+    /** Holds a call back until its token is there. */
+    private static final class Presented extends CallCredentials {
+        private final CompletableFuture<Token> token;
+
+        Presented(CompletableFuture<Token> token) {
+            this.token = token;
+        }
+
+        @Override
+        public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier applier) {
+            token.whenComplete((present, failure) -> {
+                if (failure != null) {
+                    applier.fail(Status.fromThrowable(failure));
+                    return;
+                }
+                Metadata metadata = new Metadata();
+                if (!present.text.isEmpty()) {
+                    metadata.put(TOKEN, present.text);
+                }
+                applier.apply(metadata);
+            });
+        }
+    }
+}
