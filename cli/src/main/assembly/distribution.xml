@@ -13,6 +13,15 @@
       <outputDirectory>lib</outputDirectory>
     </dependencySet>
   </dependencySets>
+  <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>sbom.cdx.json</include>
+      </includes>
+    </fileSet>
+  </fileSets>
   <files>
     <file>
       <source>src/main/dist/mandate</source>

@@ -39,7 +39,10 @@ final class Failures {
             return String.valueOf(failure.getMessage());
         }
         if (failure instanceof StatusRuntimeException refused) {
-            return refused.getStatus().getCode() + ": " + refused.getStatus().getDescription();
+            return refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()
+                    + (String.valueOf(refused.getMessage()).endsWith("user name is empty")
+                            ? " (log in with --user, or --cert)"
+                            : "");
         }
         return "unexpected failure, which should be reported: " + failure + " (" + DEBUG + "=1 shows where)";
     }

@@ -1,12 +1,16 @@
 package io.mandate.cli;
 
+import io.mandate.cli.client.AuthCommand;
 import io.mandate.cli.client.CasCommand;
+import io.mandate.cli.client.CopyCommand;
 import io.mandate.cli.client.DeleteCommand;
 import io.mandate.cli.client.GetCommand;
 import io.mandate.cli.client.LeaseCommand;
 import io.mandate.cli.client.MemberCommand;
 import io.mandate.cli.client.PutCommand;
+import io.mandate.cli.client.RoleCommand;
 import io.mandate.cli.client.StatusCommand;
+import io.mandate.cli.client.UserCommand;
 import io.mandate.cli.client.WatchCommand;
 import io.mandate.cli.command.ExitCode;
 import io.mandate.cli.command.LiteralArguments;
@@ -26,6 +30,7 @@ import io.mandate.cli.election.StoreCommand;
 import io.mandate.cli.server.DevCommand;
 import io.mandate.cli.server.PrepareCommand;
 import io.mandate.cli.server.ServerCommand;
+import io.mandate.cli.server.SnapshotCommand;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.PrintStream;
@@ -70,6 +75,9 @@ public final class Main implements Runnable {
     /** Warns of addresses that do not resolve, with a stack trace; the failures of requests say the same. */
     private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
+    /** Warns of each oversized or malformed request, with a stack trace: any client could fill the log. */
+    private static final Logger TRANSPORT = Logger.getLogger("io.grpc.netty");
+
     @Spec
     private CommandSpec spec;
 
@@ -80,6 +88,7 @@ public final class Main implements Runnable {
         System.setOut(utf8(output));
         System.setErr(utf8(new OutputFile(FileDescriptor.err)));
         CHANNELS.setLevel(Failures.isDebugged() ? Level.WARNING : Level.SEVERE);
+        TRANSPORT.setLevel(CHANNELS.getLevel());
         Optional<String> undecoded = UndecodedInput.find(arguments);
         if (undecoded.isPresent()) {
             System.err.println("mandate: " + undecoded.get());
@@ -123,6 +132,11 @@ public final class Main implements Runnable {
         commands.put("lease", LeaseCommand.class);
         commands.put("member", MemberCommand.class);
         commands.put("status", StatusCommand.class);
+        commands.put("auth", AuthCommand.class);
+        commands.put("user", UserCommand.class);
+        commands.put("role", RoleCommand.class);
+        commands.put("snapshot", SnapshotCommand.class);
+        commands.put("copy", CopyCommand.class);
         return commands;
     }
 

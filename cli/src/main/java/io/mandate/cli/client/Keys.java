@@ -18,6 +18,10 @@ final class Keys {
     record WireRange(ByteString key, ByteString rangeEnd) {}
 
     WireRange range() {
+        return range(key, prefix);
+    }
+
+    static WireRange range(String key, boolean prefix) {
         KeyRange keys = prefix ? KeyRange.prefix(Bytes.utf8(key)) : KeyRange.single(Bytes.utf8(key));
         return new WireRange(
                 ByteString.copyFrom(keys.key().sharedArray()),

@@ -42,7 +42,7 @@ public final class LeaseCommand implements Runnable {
     private static final long TTL_MILLIS_MIN = 100;
 
     /** A stream that ends after the first renewal. */
-    private static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> RENEWAL =
+    static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> RENEWAL =
             LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
                     .setType(MethodDescriptor.MethodType.UNARY)
                     .build();

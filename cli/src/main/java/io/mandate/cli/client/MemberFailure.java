@@ -58,7 +58,7 @@ final class MemberFailure extends Exception {
         return switch (status.getCode()) {
             case UNAVAILABLE -> isUnhealthy();
             case DEADLINE_EXCEEDED -> false;
-            case CANCELLED -> true;
+            case CANCELLED, UNAUTHENTICATED -> true;
             default -> sent;
         };
     }
@@ -79,7 +79,7 @@ final class MemberFailure extends Exception {
     }
 
     boolean isRefusedConnection() {
-        return !sent && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
+        return !sent && !isNoLeader(status) && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
     }
 
     boolean isHeard() {

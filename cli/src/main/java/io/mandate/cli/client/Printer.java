@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 
 /** Prints answers: rows under headings, with aligned columns. */
 public final class Printer {
@@ -37,6 +38,24 @@ public final class Printer {
             out.println(line);
         }
         out.flush();
+    }
+
+    /** Prints objects with the same fields: a line of JSON each, or a table with the fields' names as its headings. */
+    public static void objects(PrintWriter out, boolean json, List<JsonObject> objects) {
+        if (json) {
+            objects.forEach(object -> json(out, object));
+        } else if (!objects.isEmpty()) {
+            table(
+                    out,
+                    objects.get(0).keySet().stream()
+                            .map(name -> name.toUpperCase(Locale.ROOT))
+                            .toList(),
+                    objects.stream()
+                            .map(object -> object.asMap().values().stream()
+                                    .map(value -> text(ByteString.copyFromUtf8(value.getAsString())))
+                                    .toList())
+                            .toList());
+        }
     }
 
     static void json(PrintWriter out, JsonObject object) {

@@ -33,6 +33,6 @@ class RequestOptions {
         Bounds.positive("--timeout", timeout, TIMEOUT_MAX);
         int number = group == null ? 0 : group;
         Bounds.within("--group", number, 0, EtcdOptions.GROUP_MAX);
-        return new StoreClient(endpoints.endpoints(), timeout, number);
+        return new StoreClient(endpoints.options().withGroup(number), timeout);
     }
 }

@@ -12,6 +12,7 @@ import io.mandate.etcdapi.WatchCreateRequest;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.store.etcd.EtcdSecurity;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -174,7 +175,7 @@ final class ResumingWatch {
                     .asRuntimeException();
         }
         String reason = response.getCancelReason();
-        return reason.isEmpty() || reason.contains("no leader")
+        return reason.isEmpty() || reason.contains("no leader") || EtcdSecurity.isTokenRefused(reason)
                 ? Status.UNAVAILABLE
                         .withDescription(reason.isEmpty() ? "the store cancelled the watch" : reason)
                         .asRuntimeException()
@@ -182,7 +183,7 @@ final class ResumingWatch {
     }
 
     /** The statuses that etcd's own client retries, and that of a server which is stopping. */
-    private static boolean isWorthResuming(Status status) {
+    static boolean isWorthResuming(Status status) {
         return switch (status.getCode()) {
             case UNAVAILABLE, INTERNAL, CANCELLED -> true;
             default -> false;

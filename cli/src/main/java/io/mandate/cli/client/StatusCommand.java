@@ -12,6 +12,7 @@ import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
+import io.mandate.store.etcd.EtcdSecurity;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,15 +58,13 @@ public final class StatusCommand implements Callable<Integer> {
             description = "The Raft group, in a store with several (default: all).")
     private @Nullable Integer onlyGroup;
 
-    
-
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         List<List<String>> rows = new ArrayList<>();
         boolean allAble = true;
         // An endpoint of each cluster that has answered, by the id of that.
-Map<Long, String> clusters = new LinkedHashMap<>();
+        Map<Long, String> clusters = new LinkedHashMap<>();
         try (StoreClient client = store.connect(onlyGroup)) {
             for (Map.Entry<String, ManagedChannel> endpoint : client.channels().entrySet()) {
                 allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows, clusters);
@@ -98,7 +97,12 @@ Map<Long, String> clusters = new LinkedHashMap<>();
     /**
      * Requests the status of a member, of one group or of all; false if the member does not answer or has no leader.
      */
-    private boolean ask(String endpoint, ManagedChannel channel, PrintWriter out, List<List<String>> rows, Map<Long, String> clusters) {
+    private boolean ask(
+            String endpoint,
+            ManagedChannel channel,
+            PrintWriter out,
+            List<List<String>> rows,
+            Map<Long, String> clusters) {
         int group = onlyGroup == null ? 0 : onlyGroup;
         boolean able = true;
         try {
@@ -124,6 +128,9 @@ Map<Long, String> clusters = new LinkedHashMap<>();
             } while (onlyGroup == null && group < groups);
             return able;
         } catch (StatusRuntimeException failed) {
+            if (EtcdSecurity.isTokenRefused(failed.getStatus().getDescription())) {
+                throw failed;
+            }
             if (failed.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
                 throw new SettingException("--group: " + failed.getStatus().getDescription());
             }

@@ -6,17 +6,22 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.mandate.cli.command.SettingException;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.store.etcd.Endpoint;
+import io.mandate.store.etcd.EtcdOptions;
+import io.mandate.store.etcd.EtcdSecurity;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,18 +77,20 @@ public final class StoreClient implements AutoCloseable {
         WRITE
     }
 
-    /** Connects to group 0. */
-    public StoreClient(List<String> endpoints, Duration timeout) {
-        this(Endpoint.parseAll(endpoints), timeout, 0);
-    }
-
-    /** @param group the Raft group; 0 is not sent, so that etcd, which has no others, works too */
-    StoreClient(List<Endpoint> endpoints, Duration timeout, int group) {
+    /** Connects to the options' group; 0 is not sent, so that etcd, which has no others, works too. */
+    public StoreClient(EtcdOptions options, Duration timeout) {
         this.timeoutNanos = timeout.toNanos();
+        List<Endpoint> endpoints = Endpoint.parseAll(options.endpoints());
+        Iterator<ManagedChannelBuilder<?>> builders;
+        try {
+            builders = options.security().channelBuilders(endpoints).iterator();
+        } catch (IllegalArgumentException unusable) {
+            throw new SettingException(String.valueOf(unusable.getMessage()));
+        }
         for (Endpoint endpoint : endpoints) {
-            ManagedChannel channel = endpoint.channelBuilder()
+            ManagedChannel channel = builders.next()
                     .maxInboundMessageSize(RESPONSE_BYTES_MAX)
-                    .intercept(toGroup(group))
+                    .intercept(toGroup(options.group()))
                     .build();
             channels.put(endpoint.hostAndPort(), channel);
             members.add(new Member(endpoint.hostAndPort(), channel));
@@ -165,6 +172,11 @@ public final class StoreClient implements AutoCloseable {
             try {
                 round(KVGrpc.getRangeMethod(), PROBE, Kind.READ, new Metadata(), System.nanoTime() + timeoutNanos);
                 return members.get(current);
+            } catch (StatusRuntimeException refused) {
+                if (refused.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+                    throw refused;
+                }
+                return members.get(current); // a refusal needs a majority too
             } catch (NoAnswerException none) {
                 boolean givenUp = none.areAllRefused() || (none.areAllSilent() && System.nanoTime() >= firstEndNanos);
                 if (!patient && givenUp) {
@@ -176,6 +188,11 @@ public final class StoreClient implements AutoCloseable {
             }
             pause(Math.min(ROUND_PAUSE_MILLIS << Math.min(rounds, 10), WAIT_PAUSE_MILLIS_MAX));
         }
+    }
+
+    /** The member that has answered the last request. */
+    Member lastAnswering() {
+        return members.get(current);
     }
 
     /** Tries each endpoint once. */
@@ -196,6 +213,9 @@ public final class StoreClient implements AutoCloseable {
                 return answer;
             } catch (MemberFailure failed) {
                 failures.add(failed);
+            } catch (StatusRuntimeException refused) {
+                current = index;
+                throw refused;
             }
         }
         throw new NoAnswerException(failures, TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
@@ -205,11 +225,24 @@ public final class StoreClient implements AutoCloseable {
         try {
             call(member, KVGrpc.getRangeMethod(), PROBE, Kind.READ, new Metadata(), patienceNanos);
         } catch (StatusRuntimeException refused) {
-            // A member that refuses the read would refuse the write too.
+            // It has answered, and so it will the write.
         }
     }
 
     private static <Q, A> A call(
+            Member member, MethodDescriptor<Q, A> method, Q request, Kind kind, Metadata metadata, long patienceNanos)
+            throws MemberFailure {
+        try {
+            return callOnce(member, method, request, kind, metadata, patienceNanos);
+        } catch (StatusRuntimeException refused) {
+            if (!EtcdSecurity.isTokenRefused(refused.getStatus().getDescription())) {
+                throw refused;
+            }
+            return callOnce(member, method, request, kind, metadata, patienceNanos); // with a new token
+        }
+    }
+
+    private static <Q, A> A callOnce(
             Member member, MethodDescriptor<Q, A> method, Q request, Kind kind, Metadata metadata, long patienceNanos)
             throws MemberFailure {
         Channel channel =

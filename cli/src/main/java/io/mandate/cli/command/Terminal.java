@@ -1,8 +1,10 @@
 package io.mandate.cli.command;
 
+import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Whether a person reads the output. */
 public final class Terminal {
@@ -26,5 +28,13 @@ public final class Terminal {
         } catch (IOException | UnsupportedOperationException unknown) {
             return false;
         }
+    }
+
+    /** Asks without an echo; empty if nobody can be asked. */
+    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on JDK 17
+    public static Optional<String> askPassword(String question) {
+        Console console = System.console();
+        return Optional.ofNullable(console == null ? null : console.readPassword("%s: ", question))
+                .map(String::new);
     }
 }

@@ -2,6 +2,7 @@ package io.mandate.cli.demo;
 
 import io.mandate.cli.command.ExitCode;
 import io.mandate.cli.command.Logging;
+import io.mandate.cli.command.SettingException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -43,6 +44,9 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--partitions", description = "Show a partitioned workload instead.")
     private boolean partitions;
 
+    @Option(names = "--tls", description = "Nodes and candidates use mutual TLS, with certificates made for the demo.")
+    private boolean tls;
+
     @Option(
             names = "--store",
             paramLabel = "ADDRESS",
@@ -51,6 +55,9 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (tls && store != null) {
+            throw new SettingException("--tls is for the demo's own nodes: a --store has TLS by its address");
+        }
         Logging.silence();
         Timeline timeline = new Timeline(spec.commandLine().getOut());
         Waiting waiting = new Waiting(timeline);
@@ -85,8 +92,8 @@ public final class DemoCommand implements Callable<Integer> {
         if (store != null) {
             return DemoNodes.none(store, waiting);
         }
-        timeline.note("starting three nodes: a replicated store");
-        DemoNodes nodes = DemoNodes.start(NODES, waiting);
+        timeline.note("starting three nodes: a replicated store%s", tls ? ", with mutual TLS" : "");
+        DemoNodes nodes = DemoNodes.start(NODES, tls, waiting);
         timeline.note("the nodes serve clients at %s", String.join(", ", nodes.endpoints()));
         return nodes;
     }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,20 +27,26 @@ final class DemoNodes implements AutoCloseable {
     private final Path directory;
     private final Waiting waiting;
     private final String store;
+    private final @Nullable DemoCertificates certificates;
 
-    private DemoNodes(Path directory, List<Integer> ports, Waiting waiting, @Nullable String otherStore) {
+    private DemoNodes(Path directory, List<Integer> ports, Waiting waiting, @Nullable String otherStore, boolean tls)
+            throws IOException {
+        this.certificates = tls ? DemoCertificates.create(directory) : null;
         this.directory = directory;
         this.waiting = waiting;
         int count = ports.size() / 2;
         this.clientPorts = ports.subList(0, count);
         this.peerPorts = ports.subList(count, 2 * count);
-        this.store = otherStore == null ? "etcd://" + String.join(",", endpoints()) : otherStore;
+        String members = String.join(",", endpoints());
+        this.store = Objects.requireNonNullElse(
+                otherStore,
+                certificates == null ? "etcd://" + members : "etcds://" + members + certificates.parameters());
     }
 
     /** Starts the nodes, and returns when all are ready. */
-    static DemoNodes start(int count, Waiting waiting) throws IOException, InterruptedException {
+    static DemoNodes start(int count, boolean tls, Waiting waiting) throws IOException, InterruptedException {
         DemoNodes started =
-                new DemoNodes(Files.createTempDirectory("mandate-demo"), FreePorts.find(2 * count), waiting, null);
+                new DemoNodes(Files.createTempDirectory("mandate-demo"), FreePorts.find(2 * count), waiting, null, tls);
         Runtime.getRuntime().addShutdownHook(new Thread(started::close, "demo-clean-up"));
         try {
             for (int i = 0; i < count; i++) {
@@ -55,7 +62,7 @@ final class DemoNodes implements AutoCloseable {
 
     /** No nodes, for candidates on a store that is there already. */
     static DemoNodes none(String address, Waiting waiting) throws IOException {
-        DemoNodes none = new DemoNodes(Files.createTempDirectory("mandate-demo"), List.of(), waiting, address);
+        DemoNodes none = new DemoNodes(Files.createTempDirectory("mandate-demo"), List.of(), waiting, address, false);
         Runtime.getRuntime().addShutdownHook(new Thread(none::close, "demo-clean-up"));
         return none;
     }
@@ -121,12 +128,13 @@ final class DemoNodes implements AutoCloseable {
     }
 
     private DemoNode launch(int node) throws IOException {
-        String clientUrl = "http://127.0.0.1:" + clientPorts.get(node);
-        String peerUrl = "http://127.0.0.1:" + peerPorts.get(node);
+        String host = (certificates == null ? "http" : "https") + "://127.0.0.1:";
+        String clientUrl = host + clientPorts.get(node);
+        String peerUrl = host + peerPorts.get(node);
         String cluster = IntStream.range(0, clientPorts.size())
-                .mapToObj(i -> name(i) + "=http://127.0.0.1:" + peerPorts.get(i))
+                .mapToObj(i -> name(i) + "=" + host + peerPorts.get(i))
                 .collect(Collectors.joining(","));
-        List<String> command = OwnJvm.command(List.of(
+        List<String> arguments = new ArrayList<>(List.of(
                 "server",
                 "--name",
                 name(node),
@@ -144,7 +152,11 @@ final class DemoNodes implements AutoCloseable {
                 cluster,
                 "--log-level",
                 "warn"));
-        DemoNode launched = DemoNode.start(name(node), command, directory.resolve(name(node) + ".log"));
+        if (certificates != null) {
+            arguments.addAll(certificates.nodeFlags());
+        }
+        DemoNode launched =
+                DemoNode.start(name(node), OwnJvm.command(arguments), directory.resolve(name(node) + ".log"));
         waiting.need(launched);
         return launched;
     }

@@ -10,6 +10,7 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
+import io.mandate.store.etcd.EtcdOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +96,7 @@ final class LedgerDemo {
     }
 
     private int storeLeader() throws InterruptedException {
-        try (StoreClient client = new StoreClient(nodes.endpoints(), STATUS_TIMEOUT)) {
+        try (StoreClient client = new StoreClient(EtcdOptions.ofAddress(nodes.store()), STATUS_TIMEOUT)) {
             return waiting.forValue("a node that leads the store", () -> {
                 OptionalInt leader = IntStream.range(0, nodes.endpoints().size())
                         .filter(node -> leads(client, node))

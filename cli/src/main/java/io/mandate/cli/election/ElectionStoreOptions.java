@@ -6,10 +6,8 @@ import io.mandate.election.internal.queue.Names;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Stores;
-import io.mandate.store.etcd.Endpoint;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -50,12 +48,11 @@ final class ElectionStoreOptions {
     }
 
     private OpenStore openGroup(String election) {
-        List<String> urls =
-                endpoints.endpoints().stream().map(Endpoint::toString).toList();
+
         EtcdOptions options;
         try {
             Names.requireElection(election);
-            EtcdOptions any = EtcdOptions.of(urls).withRequestTimeout(timeout.duration);
+            EtcdOptions any = endpoints.options().withRequestTimeout(timeout.duration);
             options = group == null ? any : any.withGroup(group);
         } catch (IllegalArgumentException refused) {
             throw new SettingException(String.valueOf(refused.getMessage()));
@@ -63,6 +60,8 @@ final class ElectionStoreOptions {
         EtcdStore connected;
         try {
             connected = group == null ? EtcdStore.connectFor(election, options) : EtcdStore.connect(options);
+        } catch (IllegalArgumentException unusable) {
+            throw new SettingException(String.valueOf(unusable.getMessage()));
         } catch (StoreException unreachable) {
             throw endpoints.areDefault()
                     ? new StoreException(
@@ -70,6 +69,6 @@ final class ElectionStoreOptions {
                             unreachable)
                     : unreachable;
         }
-        return new OpenStore(connected, String.join(",", urls));
+        return new OpenStore(connected, String.join(",", options.endpoints()));
     }
 }

@@ -4,6 +4,7 @@ import io.mandate.cli.command.Bounds;
 import io.mandate.cli.command.DurationConverter;
 import io.mandate.cli.command.SettingException;
 import io.mandate.server.AutoCompaction;
+import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.raft.RaftSettings;
@@ -11,12 +12,12 @@ import io.mandate.store.etcd.Endpoint;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -24,23 +25,13 @@ import picocli.CommandLine.Option;
  * checks the bounds.
  */
 final class NodeFlags {
-    private static final NodeOptions DEFAULTS =
+    static final NodeOptions DEFAULTS =
             NodeOptions.builder("default", Path.of("default.mandate")).build();
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeFlags.class);
 
     /** A snapshot under way, and garbage, need as much as the data. */
     private static final int HEAP_BYTES_PER_QUOTA_BYTE = 2;
-
-    @Option(names = "--name", paramLabel = "NAME", description = "The name of this node (${DEFAULT-VALUE}).")
-    String name = DEFAULTS.name();
-
-    @Option(
-            names = "--data-dir",
-            paramLabel = "DIR",
-            description = "The directory of the node's data, for this node only (NAME.mandate).")
-    @Nullable
-    Path dataDirectory;
 
     @Option(
             names = "--listen-client-urls",
@@ -67,24 +58,6 @@ final class NodeFlags {
     List<String> listenPeerUrls;
 
     @Option(
-            names = "--initial-advertise-peer-urls",
-            split = ",",
-            paramLabel = "URL",
-            description = "URL at which the other nodes reach this node (the listen peer URL).")
-    @Nullable
-    List<String> initialAdvertisePeerUrls;
-
-    @Option(
-            names = "--initial-cluster",
-            split = ",",
-            paramLabel = "NAME=URL",
-            description =
-                    "Peer URLs of all nodes, the same on every node (only this node). Used while the data directory"
-                            + " is empty; afterwards a node knows the members.")
-    @Nullable
-    List<String> initialCluster;
-
-    @Option(
             names = "--initial-cluster-state",
             paramLabel = "new|existing",
             defaultValue = "new",
@@ -92,12 +65,6 @@ final class NodeFlags {
                     "'existing' lets a node with an empty data directory join a running cluster: one that was added,"
                             + " or that lost its disk (${DEFAULT-VALUE}).")
     String initialClusterState;
-
-    @Option(
-            names = "--initial-cluster-token",
-            paramLabel = "TOKEN",
-            description = "Distinguishes clusters with the same peer URLs (${DEFAULT-VALUE}).")
-    String initialClusterToken = DEFAULTS.clusterToken();
 
     @Option(
             names = "--groups",
@@ -167,30 +134,45 @@ final class NodeFlags {
             description = "Interval of progress notifications to idle watchers that request them (10m).")
     Duration watchProgressInterval = DEFAULTS.watches().progressInterval();
 
+    @Option(
+            names = "--cors",
+            paramLabel = "ORIGIN",
+            split = ",",
+            defaultValue = "*",
+            description = "Origins whose pages may call the JSON gateway (${DEFAULT-VALUE}).")
+    List<String> corsOrigins;
+
+    @Option(
+            names = "--force-new-cluster",
+            description = "Become the only member of a new cluster, after the majority is lost for good.")
+    boolean forceNewCluster;
+
+    @Mixin
+    MemberFlags member;
+
+    @Mixin
+    TlsFlags tls;
+
+    @Mixin
+    AuthFlags auth;
+
+    @Mixin
+    BackupFlags backup;
+
     NodeOptions toOptions() {
-        requireName();
         try {
             URI listenPeerUrl = onlyOne("--listen-peer-urls", listenPeerUrls);
-            URI advertisedPeerUrl = initialAdvertisePeerUrls == null
-                    ? listenPeerUrl
-                    : onlyOne("--initial-advertise-peer-urls", initialAdvertisePeerUrls);
-            Map<String, URI> cluster =
-                    initialCluster == null ? Map.of(name, advertisedPeerUrl) : parseCluster(initialCluster);
-            URI ownUrl = cluster.get(name);
-            if (ownUrl != null && !ownUrl.equals(advertisedPeerUrl)) {
-                throw new SettingException("--initial-cluster has " + name + "=" + ownUrl
-                        + " but --initial-advertise-peer-urls is " + advertisedPeerUrl + ": they must be equal");
-            }
-            return NodeOptions.builder(name, dataDirectory == null ? Path.of(name + ".mandate") : dataDirectory)
+            InitialCluster cluster = member.toCluster(listenPeerUrl);
+            return NodeOptions.builder(cluster.name(), member.dataDirectory())
                     .listenClientUrls(urls("--listen-client-urls", listenClientUrls))
                     .advertiseClientUrls(
                             advertiseClientUrls == null
                                     ? List.of()
                                     : urls("--advertise-client-urls", advertiseClientUrls))
                     .listenPeerUrl(listenPeerUrl)
-                    .initialCluster(cluster)
+                    .initialCluster(cluster.peerUrls())
                     .joinExisting(oneOf("--initial-cluster-state", initialClusterState, "new", "existing") == 1)
-                    .clusterToken(initialClusterToken)
+                    .clusterToken(cluster.token())
                     .raft(raft())
                     .api(new EtcdApiOptions(quotaBytes(), (int)
                             Bounds.within("--max-txn-ops", transactionOperationsMax, 1, Integer.MAX_VALUE)))
@@ -200,17 +182,15 @@ final class NodeFlags {
                                     watchProgressInterval.toMillis(),
                                     100))))
                     .autoCompaction(autoCompaction())
+                    .clientTls(tls.forClients())
+                    .peerTls(tls.forPeers())
+                    .auth(auth.toOptions(tls.certificateUsers))
+                    .corsOrigins(Set.copyOf(corsOrigins))
+                    .backups(backup.toSchedule())
+                    .forceNewCluster(forceNewCluster)
                     .build();
         } catch (IllegalArgumentException wrong) {
             throw new SettingException(String.valueOf(wrong.getMessage()));
-        }
-    }
-
-    /** Other nodes list this one as {@code NAME=URL}, between commas. */
-    private void requireName() {
-        if (name.isBlank() || !name.equals(name.strip()) || name.contains(",") || name.contains("=")) {
-            throw new SettingException("--name '" + name + "' cannot be listed in --initial-cluster:"
-                    + " give the node a name without commas, equals signs and surrounding spaces");
         }
     }
 
@@ -299,28 +279,7 @@ final class NodeFlags {
         return index;
     }
 
-    private static Map<String, URI> parseCluster(List<String> entries) {
-        Map<String, URI> cluster = new LinkedHashMap<>();
-        for (String entry : entries) {
-            if (entry.isBlank()) {
-                continue;
-            }
-            int equals = entry.indexOf('=');
-            String node = equals < 1 ? "" : entry.substring(0, equals).strip();
-            if (node.isEmpty()) {
-                throw new SettingException("--initial-cluster entry '" + entry
-                        + "' is not of the form name=url; for instance n1=http://10.0.0.1:2380");
-            }
-            URI earlier = cluster.put(node, onlyOne("--initial-cluster", List.of(entry.substring(equals + 1))));
-            if (earlier != null) {
-                throw new SettingException(
-                        "--initial-cluster names '" + node + "' twice: Mandate takes one peer URL per node");
-            }
-        }
-        return cluster;
-    }
-
-    private static URI onlyOne(String flag, List<String> values) {
+    static URI onlyOne(String flag, List<String> values) {
         List<URI> urls = urls(flag, values);
         if (urls.size() != 1) {
             throw new SettingException(flag + " has " + urls.size() + " URLs: Mandate takes one peer URL per node");
@@ -336,10 +295,7 @@ final class NodeFlags {
         } catch (IllegalArgumentException refused) {
             throw new SettingException(flag + ": " + refused.getMessage());
         }
-        if (endpoints.stream().anyMatch(Endpoint::encrypted)) {
-            throw new SettingException(
-                    flag + " '" + String.join(",", values) + "': TLS is not served yet, use http://");
-        }
+
         return endpoints.stream()
                 .map(endpoint -> URI.create(endpoint.toString()))
                 .toList();

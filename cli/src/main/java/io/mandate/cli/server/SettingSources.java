@@ -1,5 +1,6 @@
 package io.mandate.cli.server;
 
+import io.mandate.cli.command.SecurityOptions;
 import io.mandate.cli.command.SettingException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +88,9 @@ final class SettingSources implements IDefaultValueProvider {
             readFile(file, known, settings);
         }
         environment.forEach((variable, value) -> {
-            if (variable.startsWith(PREFIX) && !OTHER_VARIABLES.contains(variable)) {
+            if (variable.startsWith(PREFIX)
+                    && !OTHER_VARIABLES.contains(variable)
+                    && !SecurityOptions.VARIABLES.contains(variable)) {
                 String name = variable.substring(PREFIX.length())
                         .toLowerCase(Locale.ROOT)
                         .replace('_', '-');

@@ -18,6 +18,7 @@ import io.mandate.etcdapi.ResponseHeader;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.store.etcd.EtcdOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -112,7 +113,8 @@ class ResumingWatchTest {
     /** Watches until {@code count} events have arrived. */
     private List<String> watch(long revision, int count) {
         List<String> seen = new ArrayList<>();
-        try (StoreClient client = new StoreClient(List.of("127.0.0.1:" + server.getPort()), Duration.ofSeconds(30))) {
+        try (StoreClient client =
+                new StoreClient(EtcdOptions.ofAddress("127.0.0.1:" + server.getPort()), Duration.ofSeconds(30))) {
             Keys.WireRange all = new Keys.WireRange(ByteString.copyFrom(new byte[1]), ByteString.copyFrom(new byte[1]));
             new ResumingWatch(client, all, revision, notice -> {}).run(event -> {
                 seen.add(event.getKv().getModRevision() + event.getKv().getKey().toStringUtf8());

@@ -21,7 +21,7 @@ class EndpointOptionsTest {
     private static List<Endpoint> endpoints(Map<String, String> environment, String... arguments) {
         Holder holder = new Holder();
         new CommandLine(holder).parseArgs(arguments);
-        return holder.endpoints.endpoints(environment);
+        return Endpoint.parseAll(holder.endpoints.options(environment).endpoints());
     }
 
     @Test

@@ -227,7 +227,7 @@ class SettingsTest {
     void tlsIsRefusedByNameUntilItIsServed() {
         assertThatThrownBy(() -> parse("--listen-client-urls", "https://h:1"))
                 .isInstanceOf(SettingException.class)
-                .hasMessageContaining("TLS is not served yet");
+                .hasMessageContaining("needs --cert-file and --key-file");
     }
 
     @Test
