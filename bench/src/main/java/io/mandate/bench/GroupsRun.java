@@ -129,7 +129,7 @@ final class GroupsRun {
 
     private LoopResult load(ProcessCluster cluster, int groups, long warmupMillis, long windowMillis)
             throws InterruptedException {
-        try (Connections connections = new Connections(cluster.endpoints(), settings.clientThreads())) {
+        try (Connections connections = new Connections(cluster, cluster.endpoints(), settings.clientThreads())) {
             return ClosedLoop.run(
                     LoopMeasurement.casClients(client -> channel(connections, client, groups), OUTSTANDING),
                     warmupMillis,

@@ -132,6 +132,9 @@ public final class SideBySide implements Callable<Integer> {
             description = "The file for all samples. Default: ${DEFAULT-VALUE}.")
     private Path json = Path.of("target/side-by-side.json");
 
+    @Option(names = "--tls", description = "Clients and members use mutual TLS. For the rows start, cold, cas, reads.")
+    private boolean tls;
+
     private final PrintStream out = System.out;
 
     public static void main(String[] arguments) {
@@ -156,6 +159,7 @@ public final class SideBySide implements Callable<Integer> {
             out.println("Waking a thread took " + wakeUpMicros + " microseconds on this machine.");
             Map<String, String> facts = facts(settings, binaries);
             facts.put("wake-up, microseconds", wakeUpMicros);
+            facts.put("tls", Boolean.toString(tls));
             write(JsonReport.render(facts, results));
             return results.isVoid() ? EXIT_VOID : CommandLine.ExitCode.OK;
         } finally {
@@ -231,6 +235,7 @@ public final class SideBySide implements Callable<Integer> {
         if (wants(Product.MANDATE)) {
             binaries.put(Product.MANDATE, ServerBinary.mandate(jvmOptions(recorded)));
         }
+        binaries.replaceAll((product, binary) -> tls ? binary.withMutualTls() : binary);
         return binaries;
     }
 

@@ -1,7 +1,7 @@
 package io.mandate.bench.harness;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.mandate.verify.process.ProcessCluster;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Plaintext channels whose callbacks run on their event loop, which costs the client the least. Thread-safe. */
+/** Channels whose callbacks run on their event loop, which costs the client the least. Thread-safe. */
 public final class Connections implements AutoCloseable {
     private static final long CLOSE_SECONDS_MAX = 10;
 
@@ -22,14 +22,13 @@ public final class Connections implements AutoCloseable {
      *
      * @param endpoints may contain the same endpoint several times
      */
-    public Connections(List<String> endpoints, int clientThreads) {
+    public Connections(ProcessCluster cluster, List<String> endpoints, int clientThreads) {
         eventLoops = new MultiThreadIoEventLoopGroup(clientThreads, NioIoHandler.newFactory());
         for (String endpoint : endpoints) {
-            channels.add(NettyChannelBuilder.forTarget(endpoint)
+            channels.add(cluster.channelBuilder(endpoint)
                     .eventLoopGroup(eventLoops)
                     .channelType(NioSocketChannel.class)
                     .directExecutor()
-                    .usePlaintext()
                     .build());
         }
     }

@@ -33,7 +33,7 @@ public record Target(Product product, ProcessCluster cluster, Settings settings,
     }
 
     public Connections connect(List<String> endpoints) {
-        return new Connections(endpoints, settings.clientThreads());
+        return new Connections(cluster, endpoints, settings.clientThreads());
     }
 
     public void add(Metric metric, double value) {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,21 +44,35 @@ public final class ClusterNode {
     private final Path directory;
     private final int clientPort;
     private final int peerPort;
+    private final @Nullable ClusterCertificates certificates;
     private final ManagedChannel channel;
     private List<String> commonFlags = List.of();
     private int incarnations;
     private volatile @Nullable ServerProcess process;
 
-    ClusterNode(String name, ServerBinary binary, Path directory, int clientPort, int peerPort) {
+    ClusterNode(
+            String name,
+            ServerBinary binary,
+            Path directory,
+            int clientPort,
+            int peerPort,
+            @Nullable ClusterCertificates certificates) {
+        this.certificates = certificates;
         this.name = name;
         this.binary = binary;
         this.directory = directory;
         this.clientPort = clientPort;
         this.peerPort = peerPort;
-        this.channel = NettyChannelBuilder.forAddress("127.0.0.1", clientPort)
-                .usePlaintext()
-                .maxInboundMessageSize(INBOUND_BYTES_MAX)
-                .build();
+        this.channel = channelBuilder().maxInboundMessageSize(INBOUND_BYTES_MAX).build();
+    }
+
+    NettyChannelBuilder channelBuilder() {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", clientPort);
+        return certificates == null ? builder.usePlaintext() : builder.sslContext(certificates.forGrpc("root"));
+    }
+
+    private String scheme() {
+        return certificates == null ? "http://" : "https://";
     }
 
     public String name() {
@@ -71,18 +86,18 @@ public final class ClusterNode {
 
     /** {@code http://host:port} for clients. */
     public String clientUrl() {
-        return "http://" + endpoint();
+        return scheme() + endpoint();
     }
 
     public String peerUrl() {
-        return "http://127.0.0.1:" + peerPort;
+        return scheme() + "127.0.0.1:" + peerPort;
     }
 
     public Path dataDirectory() {
         return directory.resolve("data");
     }
 
-    /** A plaintext channel to this node alone, shared by all callers. The cluster closes it. */
+    /** A channel to this node alone, shared by all callers. The cluster closes it. */
     public ManagedChannel channel() {
         return channel;
     }
@@ -194,6 +209,10 @@ public final class ClusterNode {
         try {
             HttpURLConnection connection = (HttpURLConnection)
                     URI.create(clientUrl() + "/health").toURL().openConnection();
+            if (certificates != null) {
+                ((HttpsURLConnection) connection)
+                        .setSSLSocketFactory(certificates.context("root").getSocketFactory());
+            }
             connection.setConnectTimeout(HEALTH_TIMEOUT_MILLIS);
             connection.setReadTimeout(HEALTH_TIMEOUT_MILLIS);
             try {

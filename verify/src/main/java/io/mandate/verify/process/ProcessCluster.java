@@ -1,6 +1,7 @@
 package io.mandate.verify.process;
 
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
@@ -12,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of one cluster, as processes on loopback.
@@ -50,6 +53,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Path directory;
     private final List<String> extraFlags;
     private final int size;
+    private final @Nullable ClusterCertificates certificates;
     private List<ClusterNode> nodes = List.of();
     private LoopbackPorts ports;
 
@@ -58,6 +62,7 @@ public final class ProcessCluster implements AutoCloseable {
         this.size = size;
         this.directory = directory;
         this.extraFlags = extraFlags;
+        this.certificates = binary.mutualTls() ? new ClusterCertificates(directory) : null;
         this.ports = LoopbackPorts.claim(2 * size);
         createNodes();
     }
@@ -110,6 +115,16 @@ public final class ProcessCluster implements AutoCloseable {
     /** The cluster's own directory, for files that should be deleted with it. */
     public Path directory() {
         return directory;
+    }
+
+    /** Those of a cluster with TLS. */
+    public ClusterCertificates certificates() {
+        return Objects.requireNonNull(certificates, "the cluster has no TLS");
+    }
+
+    /** A further channel to one of the {@link #endpoints}; under TLS with the certificate of root. */
+    public NettyChannelBuilder channelBuilder(String endpoint) {
+        return node(endpoints().indexOf(endpoint)).channelBuilder();
     }
 
     public ClusterNode node(int index) {
@@ -266,7 +281,8 @@ public final class ProcessCluster implements AutoCloseable {
         List<ClusterNode> created = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             String name = "n" + (i + 1);
-            created.add(new ClusterNode(name, binary, directory.resolve(name), ports.get(2 * i), ports.get(2 * i + 1)));
+            created.add(new ClusterNode(
+                    name, binary, directory.resolve(name), ports.get(2 * i), ports.get(2 * i + 1), certificates));
         }
         List<String> flags = new ArrayList<>(List.of(
                 "--initial-cluster",
@@ -275,6 +291,9 @@ public final class ProcessCluster implements AutoCloseable {
                 "new",
                 "--initial-cluster-token",
                 directory.getFileName().toString()));
+        if (certificates != null) {
+            flags.addAll(certificates.nodeFlags());
+        }
         flags.addAll(extraFlags);
         created.forEach(node -> node.useCommonFlags(flags));
         nodes = List.copyOf(created);

@@ -10,8 +10,9 @@ import java.util.List;
  *
  * @param kind the product
  * @param command program and first arguments, to which etcd's flags are appended
+ * @param mutualTls whether clients and members need certificates, which each cluster makes for itself
  */
-public record ServerBinary(ServerKind kind, List<String> command) {
+public record ServerBinary(ServerKind kind, List<String> command, boolean mutualTls) {
 
     /**
      * Names a launcher (the {@code mandate} script or that of an unpacked distribution) to run instead of this JVM's
@@ -26,6 +27,15 @@ public record ServerBinary(ServerKind kind, List<String> command) {
         if (command.isEmpty()) {
             throw new IllegalArgumentException("empty command");
         }
+    }
+
+    /** Without TLS. */
+    public ServerBinary(ServerKind kind, List<String> command) {
+        this(kind, command, false);
+    }
+
+    public ServerBinary withMutualTls() {
+        return new ServerBinary(kind, command, true);
     }
 
     /** An etcd server. */

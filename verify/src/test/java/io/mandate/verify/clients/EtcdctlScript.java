@@ -39,7 +39,7 @@ final class EtcdctlScript {
 
     static Transcript play(Path program, ProcessCluster cluster) {
         EtcdctlScript script = new EtcdctlScript(program, cluster);
-        script.makeFirstNodeLead();
+        makeFirstNodeLead(cluster);
         script.nameIds();
         script.at(0).cluster();
         script.at(1).keys();
@@ -64,7 +64,7 @@ final class EtcdctlScript {
         return this;
     }
 
-    private void makeFirstNodeLead() {
+    static void makeFirstNodeLead(ProcessCluster cluster) {
         int leader = cluster.awaitLeader();
         if (leader != 0) {
             MaintenanceGrpc.newBlockingStub(cluster.node(leader).channel())

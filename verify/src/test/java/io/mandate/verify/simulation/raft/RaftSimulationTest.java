@@ -48,7 +48,7 @@ class RaftSimulationTest {
     @ParameterizedTest
     @EnumSource
     void eachMistakeBreaksItsGuarantee(PlantedRaftMistake mistake) {
-        
+
         MutatedSimulation simulation = mistake.simulation();
         String broken = "";
         long seed = 0;
