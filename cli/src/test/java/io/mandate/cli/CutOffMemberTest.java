@@ -1,5 +1,6 @@
 package io.mandate.cli;
 
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Server;
@@ -7,8 +8,11 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.MaintenanceGrpc;
+import io.mandate.etcdapi.MemberListRequest;
+import io.mandate.etcdapi.MemberListResponse;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.PutResponse;
 import io.mandate.etcdapi.RangeRequest;
@@ -18,12 +22,14 @@ import io.mandate.etcdapi.StatusResponse;
 import io.mandate.server.FreePorts;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -43,7 +49,7 @@ class CutOffMemberTest {
     @TempDir
     private static Path directory;
 
-    /** One of three members, of which the others never start. */
+    /** One of three members, of which the others are gone. */
     private static Node cutOff;
 
     private static String cutOffAt;
@@ -91,20 +97,31 @@ class CutOffMemberTest {
 
     @BeforeAll
     static void start() throws Exception {
-        List<Integer> ports = FreePorts.find(6);
+        List<Integer> ports = FreePorts.find(7);
         cutOffAt = "127.0.0.1:" + ports.get(0);
         ableAt = "127.0.0.1:" + ports.get(1);
-        cutOff = Node.start(NodeOptions.builder("n0", directory.resolve("n0"))
-                .listenClientUrls(List.of(URI.create("http://" + cutOffAt)))
-                .listenPeerUrl(peer(ports.get(2)))
-                .initialCluster(Map.of("n0", peer(ports.get(2)), "n1", peer(ports.get(3)), "n2", peer(ports.get(4))))
-                .build());
+        cutOff = startMember(0, ports.get(0), ports);
+        try (Node other = startMember(1, ports.get(6), ports)) {
+            CompletableFuture.allOf(cutOff.ready(), other.ready()).get(60, TimeUnit.SECONDS);
+        }
+
+        eventually(
+                "the loss of the leader",
+                () -> Outcome.of("status", "--endpoints", cutOffAt).out().toString(),
+                said -> said.contains("no leader"));
         able = Node.start(NodeOptions.builder("only", directory.resolve("only"))
                 .listenClientUrls(List.of(URI.create("http://" + ableAt)))
                 .listenPeerUrl(peer(ports.get(5)))
                 .build());
         unaware = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(unawareKeys)
+                .addService(new ClusterGrpc.ClusterImplBase() {
+                    @Override
+                    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> answer) {
+                        answer.onNext(MemberListResponse.getDefaultInstance());
+                        answer.onCompleted();
+                    }
+                })
                 .addService(new MaintenanceGrpc.MaintenanceImplBase() {
                     @Override
                     public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
@@ -120,6 +137,14 @@ class CutOffMemberTest {
 
     private static URI peer(int port) {
         return URI.create("http://127.0.0.1:" + port);
+    }
+
+    private static Node startMember(int number, int clientPort, List<Integer> ports) throws IOException {
+        return Node.start(NodeOptions.builder("n" + number, directory.resolve("n" + number))
+                .listenClientUrls(List.of(URI.create("http://127.0.0.1:" + clientPort)))
+                .listenPeerUrl(peer(ports.get(2 + number)))
+                .initialCluster(Map.of("n0", peer(ports.get(2)), "n1", peer(ports.get(3)), "n2", peer(ports.get(4))))
+                .build());
     }
 
     @AfterAll

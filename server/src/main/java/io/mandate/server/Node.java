@@ -186,6 +186,7 @@ public final class Node implements AutoCloseable {
                 options.advertiseClientUrls().stream().map(URI::toString).toList());
         replica.propose(Request.of(new Command.PublishMember(self)))
                 .thenCompose(outcome -> finishRecovery(replica))
+                .thenCompose(recovered -> replica.readBarrier())
                 .whenComplete((outcome, failure) -> {
                     if (failure == null) {
                         published.complete(null);
@@ -208,10 +209,7 @@ public final class Node implements AutoCloseable {
         }
         long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
         return replica.propose(Request.of(new Command.FinishRecovery(nowMicros)))
-                .thenCompose(outcome -> {
-                    LOG.info("recovered group={} revision={}", replica.group(), outcome.revision());
-                    return replica.readBarrier();
-                });
+                .thenAccept(outcome -> LOG.info("recovered group={} revision={}", replica.group(), outcome.revision()));
     }
 
     /** Completes when every group has a leader and this node serves it. */

@@ -20,9 +20,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** TLS of a node's ports, which follows their files. */
 final class NodeTls {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
     private static final long RELOAD_SECONDS = 1;
 
     private final NodeOptions options;
@@ -52,6 +55,9 @@ final class NodeTls {
                 Stream.concat(options.listenClientUrls().stream(), options.advertiseClientUrls().stream()));
         Map<SocketAddress, Set<Boolean>> encrypted = new LinkedHashMap<>();
         for (URI url : options.listenClientUrls()) {
+            if (tls != null && !NodeOptions.isEncrypted(url)) {
+                LOG.warn("plain-url-beside-tls url={} effect=\"clients need no certificate there\"", url);
+            }
             encrypted
                     .computeIfAbsent(new InetSocketAddress(url.getHost(), url.getPort()), socket -> new HashSet<>())
                     .add(NodeOptions.isEncrypted(url));

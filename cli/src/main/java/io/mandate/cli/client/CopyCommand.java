@@ -75,11 +75,16 @@ public final class CopyCommand implements Callable<Integer> {
                 .build();
         try (StoreClient source = connect("--from", from, fromGroup);
                 StoreClient destination = connect("--to", to, toGroup)) {
-            ResponseHeader origin = source.read(KVGrpc.getRangeMethod(), count).getHeader();
+            RangeResponse offered = source.read(KVGrpc.getRangeMethod(), count);
+            ResponseHeader origin = offered.getHeader();
             RangeResponse present = destination.read(KVGrpc.getRangeMethod(), count);
             if (origin.getClusterId() == present.getHeader().getClusterId() && fromGroup == toGroup) {
                 throw new SettingException("--from and --to have the same cluster id: if they are two stores,"
                         + " found one with another --initial-cluster-token");
+            }
+            if (present.getCount() > 0 && offered.getCount() == 0) {
+                throw new SettingException(
+                        "--from has no such keys, and --to has " + present.getCount() + ": are they swapped?");
             }
             if (present.getCount() > 0 && !overwrite) {
                 throw new SettingException(

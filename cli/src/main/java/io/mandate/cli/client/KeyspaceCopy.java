@@ -49,7 +49,7 @@ final class KeyspaceCopy {
     /** Up to this revision of the source everything is written. */
     private long reached;
 
-    private boolean changedSinceLevel = true;
+    private long lastLevel;
 
     KeyspaceCopy(StoreClient source, Keys.WireRange keys, CopyWriter writer, Consumer<String> notices) {
         this.source = source;
@@ -58,7 +58,7 @@ final class KeyspaceCopy {
         this.notices = notices;
     }
 
-    /** @param level gets the revision whenever the copy is level after a change, and returns whether to go on */
+    /** @param level gets the revision whenever the copy is level with a new one, and returns whether to go on */
     void run(LongPredicate level) throws InterruptedException {
         copyRange();
         while (true) {
@@ -116,10 +116,10 @@ final class KeyspaceCopy {
                 watch.write(PROGRESS);
                 takeForOneRound(watch);
             } while (reached < goal);
-            if (changedSinceLevel && !level.test(reached)) {
+            if (reached > lastLevel && !level.test(reached)) {
                 return;
             }
-            changedSinceLevel = false;
+            lastLevel = reached;
         }
     }
 
@@ -152,7 +152,7 @@ final class KeyspaceCopy {
             // nothing more has changed
         }
         writer.write(events);
-        changedSinceLevel |= !events.isEmpty();
+
         reached = received;
     }
 

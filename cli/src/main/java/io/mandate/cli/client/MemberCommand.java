@@ -135,7 +135,7 @@ public final class MemberCommand implements Runnable {
                         "member " + Long.toHexString(added.getID()) + " added; start it with an empty data directory:");
                 out.println("mandate server --name " + name + " --initial-cluster-state existing --listen-peer-urls "
                         + peerUrl + " --initial-cluster " + cluster);
-                out.println("Add its --data-dir and --listen-client-urls, and --groups if the other members have it.");
+                out.println("Add its --data-dir and --listen-client-urls, and --groups and TLS as the others have.");
                 out.flush();
             }
             return ExitCode.OK;

@@ -47,7 +47,9 @@ final class MemberFailure extends Exception {
         if (cause != null && cause.getMessage() != null) {
             return cause.getMessage();
         }
-        return status.getDescription() == null ? status.getCode().toString() : status.getDescription();
+        return status.getDescription() == null
+                ? status.getCode().toString()
+                : status.getDescription().lines().findFirst().orElse(""); // the rest names Netty's handlers
     }
 
     /**
@@ -79,7 +81,7 @@ final class MemberFailure extends Exception {
     }
 
     boolean isRefusedConnection() {
-        return !sent && !isNoLeader(status) && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
+        return !sent && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
     }
 
     boolean isHeard() {

@@ -67,7 +67,12 @@ public final class StatusCommand implements Callable<Integer> {
         Map<Long, String> clusters = new LinkedHashMap<>();
         try (StoreClient client = store.connect(onlyGroup)) {
             for (Map.Entry<String, ManagedChannel> endpoint : client.channels().entrySet()) {
-                allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows, clusters);
+                try {
+                    allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows, clusters);
+                } catch (StatusRuntimeException tokenRefused) {
+                    // Without a leader each member has tokens of its own.
+                    allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows, clusters);
+                }
             }
         }
         if (!store.json) {

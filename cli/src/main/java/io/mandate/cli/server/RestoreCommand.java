@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Make the data directory of one member of a new cluster, which may have any size. Run this for each "
                     + "member, with the same file and options. Stop all members of the old cluster first.",
+            "If a cluster was started from this file before, use another --initial-cluster-token.",
             "",
             "By default all leases end, and revisions go on above every one that the old cluster can have "
                     + "reached, so no guard sees a smaller fencing token than before."

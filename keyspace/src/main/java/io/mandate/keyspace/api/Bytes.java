@@ -75,7 +75,9 @@ public final class Bytes implements Comparable<Bytes> {
             if (b >= 0x20 && b < 0x7f && b != '\\') {
                 text.append((char) b);
             } else {
-                text.append(String.format("\\x%02x", b & 0xff));
+                text.append("\\x")
+                        .append(Character.forDigit((b >> 4) & 0xf, 16))
+                        .append(Character.forDigit(b & 0xf, 16));
             }
         }
         return text.toString();

@@ -1,16 +1,14 @@
 package io.mandate.server.auth;
 
-import java.util.Collections;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Slows down the guessing of passwords. After some failures for one user, or from one address, each further failure
- * blocks logins for twice as long as the last, from a second up to a minute. A user whose last login from an address
- * succeeded is never blocked there, so that a guesser elsewhere cannot shut out a running service. Thread-safe; each
- * node counts for itself.
+ * blocks logins for twice as long as the last, from a second up to a minute. A user who has logged in from an address
+ * is not blocked there before failing there too, so that a guesser elsewhere cannot shut out a running service.
+ * Thread-safe; each node counts for itself.
  */
 public final class LoginThrottle {
     private static final int USER_FAILURES_FREE = 5;
@@ -35,11 +33,13 @@ public final class LoginThrottle {
 
     private final Map<String, Failures> byUser = new LruMap<>(ENTRIES_MAX);
     private final Map<String, Failures> byHost = new LruMap<>(ENTRIES_MAX);
-    private final Set<Attempt> proven = Collections.newSetFromMap(new LruMap<>(ENTRIES_MAX));
+
+    /** The failures that each may still have since its last success. */
+    private final Map<Attempt, Integer> proven = new LruMap<>(ENTRIES_MAX);
 
     /** Whether the password may be checked now. */
     public synchronized boolean allows(Attempt attempt, long nowNanos) {
-        return proven.contains(attempt)
+        return proven.containsKey(attempt)
                 || !(blocks(byUser.get(attempt.user), USER_FAILURES_FREE, nowNanos)
                         || blocks(byHost.get(attempt.host), ADDRESS_FAILURES_FREE, nowNanos));
     }
@@ -53,11 +53,11 @@ public final class LoginThrottle {
     }
 
     public synchronized void succeeded(Attempt attempt) {
-        proven.add(attempt);
+        proven.put(attempt, USER_FAILURES_FREE);
     }
 
     public synchronized void failed(Attempt attempt, long nowNanos) {
-        proven.remove(attempt);
+        proven.computeIfPresent(attempt, (same, left) -> left == 1 ? null : left - 1);
         byUser.merge(attempt.user, new Failures(1, nowNanos), Failures::and);
         byHost.merge(attempt.host, new Failures(1, nowNanos), Failures::and);
     }

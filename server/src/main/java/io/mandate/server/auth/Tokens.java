@@ -61,12 +61,20 @@ public final class Tokens implements StateMachineListener {
         return jwt == null || jwt.canSign();
     }
 
-    /** A token for a user whose password is right in {@code auth}. May compute for milliseconds. */
-    public CompletableFuture<String> issue(String user, AuthState auth) {
+    /**
+     * A token for a user whose password is right in {@code auth}. May compute for milliseconds.
+     *
+     * @param onlyHere whether the other nodes are not told of a simple token
+     */
+    public CompletableFuture<String> issue(String user, AuthState auth, boolean onlyHere) {
         if (jwt != null) {
             return CompletableFuture.completedFuture(jwt.sign(user, auth.revision(), clock.millis() + ttlMillis));
         }
         String token = HexFormat.of().formatHex(Passwords.random(RANDOM_BYTES));
+        if (onlyHere) {
+            add(hash(token), new Token(user, auth.version(), clock.millis() + ttlMillis));
+            return CompletableFuture.completedFuture(token);
+        }
         return groupZero
                 .propose(Request.of(new Command.Login(user, auth.version(), hash(token), clock.millis())))
                 .thenApply(applied -> token);

@@ -1,6 +1,7 @@
 package io.mandate.server.backup;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.server.files.PrivateFiles;
@@ -9,6 +10,7 @@ import io.mandate.server.raft.StoppedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +46,14 @@ public final class Restore {
     private static long write(BackupFile backup, Recovery recovery, StoppedNode node) throws IOException {
         long clusterId = node.beginRestore(
                 backup.digest() + " " + recovery.bump() + " " + recovery.markCompacted() + " " + recovery.keepLeases());
+        AtomicLong fence = new AtomicLong();
         backup.forEachGroup((keyspace, group) -> {
+            if (group == 0 && keyspace.auth().isEnabled()) {
+                fence.set(keyspace.auth().version());
+            }
             keyspace.apply(1, 1, Request.of(recovery));
+            // A member that joins later knows no users at first.
+            keyspace.apply(1, 1, Request.of(new Command.AuthFence(fence.get())));
             node.restore(group, keyspace);
         });
         return clusterId;

@@ -1,6 +1,8 @@
 package io.mandate.server.http;
 
 import com.google.gson.JsonObject;
+import io.grpc.Codec;
+import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
@@ -121,8 +123,13 @@ public final class ClientPort implements AutoCloseable {
         OpenConnections connections = new OpenConnections(limits.connectionsMax(), content.metrics());
         GrpcMeters meters = new GrpcMeters(content.services(), content.metrics(), content.refusals());
         JsonGateway gateway = new JsonGateway(content.services(), meters, content.messageBytesMax());
-        HttpConnection.Site site =
-                new HttpConnection.Site(pages(content), gateway, content.origins(), limits, content.refusals());
+        HttpConnection.Site site = new HttpConnection.Site(
+                pages(content),
+                gateway,
+                content.origins(),
+                limits,
+                new UnfinishedRequests(limits.unfinishedBytesMax(), content.refusals()),
+                content.refusals());
         ClientPort port = new ClientPort(connections, gateway, ownLoops);
         for (Address address : addresses) {
             try {
@@ -145,7 +152,11 @@ public final class ClientPort implements AutoCloseable {
 
     private static NettyServerBuilder builder(SocketAddress address, Content content, PortLimits limits) {
         return NettyServerBuilder.forAddress(address)
-                .addServices(content.services())
+                .addServices(content.services().stream()
+                        .map(service -> RequestParser.before(service, content.messageBytesMax(), content.refusals()))
+                        .toList())
+                // A compressed request costs a thousand times what its client has sent.
+                .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .channelType(NioServerSocketChannel.class)
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()

@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  */
 final class GatewayCall extends ServerCall<Message, Message> {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
+
+    /** Its text is copied several times on the heap. */
+    private static final long RESPONSE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 40;
 
     /** Unsent text above which a stream is not ready. */
     private static final int UNSENT_CHARS_MAX = 64 << 10;
@@ -104,6 +108,13 @@ final class GatewayCall extends ServerCall<Message, Message> {
 
     @Override
     public void sendMessage(Message message) {
+        if (message.getSerializedSize() > RESPONSE_BYTES_MAX) {
+            close(
+                    Status.RESOURCE_EXHAUSTED.withDescription("mandate: a response in JSON may have "
+                            + RESPONSE_BYTES_MAX + " bytes of data: set a limit, or use gRPC"),
+                    Listener::onCancel);
+            return;
+        }
         String json = GatewayJson.print(message);
         if (method.getType().serverSendsOneMessage()) {
             later(() -> onlyResponse = json);
@@ -127,8 +138,12 @@ final class GatewayCall extends ServerCall<Message, Message> {
 
     @Override
     public void close(Status status, Metadata trailers) {
+        close(status, Listener::onComplete);
+    }
+
+    private void close(Status status, Consumer<Listener<Message>> notification) {
         later(() -> {
-            end(status, listener::onComplete);
+            end(status, () -> notification.accept(listener));
             if (method.getType().serverSendsOneMessage()) {
                 exchange.send(status.isOk() ? Page.Response.json(200, onlyResponse) : GatewayJson.error(status));
             } else {

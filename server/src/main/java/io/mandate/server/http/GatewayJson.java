@@ -38,6 +38,13 @@ final class GatewayJson {
 
     /** Reads the objects that follow each other in a body, which may have none. Throws the refusal. */
     static List<Message> parse(String body, Message prototype, int messageBytesMax) {
+        int fieldsMax = messageBytesMax / RequestParser.MESSAGE_BYTES_PER_FIELD;
+        if (body.chars()
+                        .filter(c -> c == ',' || c == '{' || c == '[' || c == ';')
+                        .count()
+                > fieldsMax) {
+            throw RequestParser.tooManyFields(fieldsMax).asRuntimeException();
+        }
         List<Message> messages = new ArrayList<>();
         try {
             for (JsonStreamParser objects = new JsonStreamParser(body); !body.isBlank() && objects.hasNext(); ) {

@@ -5,6 +5,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.meter.Refusals;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -41,20 +42,27 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     /** What all connections of a port share. */
     record Site(
-            Map<String, Page> pages, JsonGateway gateway, Set<String> origins, PortLimits limits, Refusals refusals) {}
+            Map<String, Page> pages,
+            JsonGateway gateway,
+            Set<String> origins,
+            PortLimits limits,
+            UnfinishedRequests unfinished,
+            Refusals refusals) {}
 
     private final Site site;
+    private final UnfinishedRequests.Share unfinished;
 
     /** Requests that were read together with the one in progress, or during it; no more are read meanwhile. */
     private final Deque<FullHttpRequest> queued = new ArrayDeque<>();
 
     private boolean handling;
-    private boolean partlyRead;
+
     private @Nullable GatewayCall call;
     private @Nullable Future<?> deadline;
 
     private HttpConnection(Site site) {
         this.site = site;
+        this.unfinished = site.unfinished.new Share();
     }
 
     /** Adds the handlers of HTTP/1.1. */
@@ -65,7 +73,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext context, Object bytes) {
-                        connection.partlyRead = true;
+                        connection.unfinished.add(context, ((ByteBuf) bytes).readableBytes());
                         context.fireChannelRead(bytes);
                     }
                 },
@@ -95,7 +103,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         deadline = context.executor()
                 .schedule(
                         () -> {
-                            if (partlyRead) {
+                            if (!unfinished.isEmpty()) {
                                 count(Refusals.Kind.TOO_SLOW, context, "an incomplete request");
                             }
                             context.close();
@@ -116,7 +124,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        partlyRead = false;
+        unfinished.releaseAll();
         queued.add(request.retain());
         context.channel().config().setAutoRead(false);
         if (!handling) {
@@ -210,6 +218,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         queued.forEach(FullHttpRequest::release);
         queued.clear();
+        unfinished.releaseAll();
     }
 
     @Override

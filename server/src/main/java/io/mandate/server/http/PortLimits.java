@@ -52,4 +52,9 @@ record PortLimits(
                 handshakeTimeout,
                 idleTimeout);
     }
+
+    /** Of all connections together: 64 of the largest requests, if a quarter of the memory holds them. */
+    long unfinishedBytesMax() {
+        return Math.min(64L * bodyBytesMax, Runtime.getRuntime().maxMemory() / 4);
+    }
 }

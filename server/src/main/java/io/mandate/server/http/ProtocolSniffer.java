@@ -56,10 +56,7 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler connection) {
         SniffingHandler handler = new SniffingHandler(grpc.newHandler(connection));
-        connection
-                .decoder()
-                .frameListener(new Http2Limits(
-                        connection.decoder().frameListener(), site.limits(), site.refusals(), handler::cancelTimeout));
+        connection.decoder().frameListener(new Http2Limits(connection.decoder(), site, handler::cancelTimeout));
         return handler;
     }
 

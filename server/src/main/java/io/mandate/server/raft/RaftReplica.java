@@ -77,6 +77,7 @@ public final class RaftReplica implements Replica {
 
     private volatile long appliedIndex;
     private volatile long committedIndex;
+    private volatile boolean caughtUp;
     private long appliedTerm;
     private long writtenIndex;
 
@@ -572,7 +573,12 @@ public final class RaftReplica implements Replica {
 
     @Override
     public CompletableFuture<Void> readBarrier() {
-        return join(false).thenAccept(term -> {});
+        return join(false).thenAccept(term -> caughtUp = true);
+    }
+
+    @Override
+    public boolean hasCaughtUp() {
+        return caughtUp;
     }
 
     @Override

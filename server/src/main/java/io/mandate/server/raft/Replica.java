@@ -35,6 +35,14 @@ public interface Replica {
     CompletableFuture<Void> readBarrier();
 
     /**
+     * Whether a {@link #readBarrier} has passed since the node started. Until then its keyspace can be of any age, also
+     * older than it was before.
+     */
+    default boolean hasCaughtUp() {
+        return true;
+    }
+
+    /**
      * Completes with the term if this node was the leader at some moment after the call, proven by a majority, and has
      * applied everything committed before; fails with {@link ReplicationException.Kind#NOT_LEADER} otherwise.
      */

@@ -10,6 +10,7 @@ import java.security.cert.CRL;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -36,8 +37,22 @@ final class CertificateChecks extends X509ExtendedTrustManager {
         return lists;
     }
 
+    /** A client need not present an intermediate authority that is among the trusted ones, which may be revoked too. */
+    private List<X509Certificate> withTrustedIssuers(X509Certificate[] chain) {
+        List<X509Certificate> all = new ArrayList<>(List.of(chain));
+        for (int i = 0; i < all.size(); i++) {
+            for (X509Certificate trusted : getAcceptedIssuers()) {
+                if (trusted.getSubjectX500Principal().equals(all.get(i).getIssuerX500Principal())
+                        && !all.contains(trusted)) {
+                    all.add(trusted);
+                }
+            }
+        }
+        return all;
+    }
+
     private void check(X509Certificate[] chain) throws CertificateException {
-        for (X509Certificate certificate : chain) {
+        for (X509Certificate certificate : withTrustedIssuers(chain)) {
             if (revoked.stream().anyMatch(list -> list.isRevoked(certificate))) {
                 throw new CertificateException(
                         "certificate " + certificate.getSerialNumber().toString(16) + " is revoked");

@@ -27,8 +27,10 @@ class LoginThrottleTest {
         throttle.succeeded(service);
         assertThat(guessesInAnHour(n -> new Attempt("root", "host" + n))).isEqualTo(69);
         assertThat(throttle.allows(new Attempt("root", "new"), 3_600 * SECOND)).isFalse();
-        assertThat(throttle.allows(service, 3_600 * SECOND)).isTrue();
-        throttle.failed(service, 3_600 * SECOND);
+        for (int typo = 0; typo < 5; typo++) {
+            assertThat(throttle.allows(service, 3_600 * SECOND)).isTrue();
+            throttle.failed(service, 3_600 * SECOND);
+        }
         assertThat(throttle.allows(service, 3_600 * SECOND)).isFalse();
     }
 

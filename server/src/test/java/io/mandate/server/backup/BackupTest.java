@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Recovery;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,8 +56,10 @@ class BackupTest {
     private Path save() throws IOException {
         Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
         keyspace.apply(1, 1, put());
-        try (Backup backup =
-                new Backup(7, List.of(new Keyspace(KeyspaceLimits.DEFAULT).capture(), keyspace.capture()))) {
+        Keyspace users = new Keyspace(KeyspaceLimits.DEFAULT);
+        Stream.of(AuthChange.Kind.ADD_USER, AuthChange.Kind.GRANT_ROLE, AuthChange.Kind.ENABLE)
+                .forEach(kind -> users.apply(1, 1, Request.of(AuthChange.of(kind, "root", "root"))));
+        try (Backup backup = new Backup(7, List.of(users.capture(), keyspace.capture()))) {
             PrivateFiles.write(directory.resolve("backup"), backup::writeTo);
         }
         return directory.resolve("backup");
@@ -97,6 +101,9 @@ class BackupTest {
             assertThat(host.replicas())
                     .map(replica -> replica.keyspace().revision())
                     .containsExactly(1L, 2L);
+            assertThat(host.replicas())
+                    .map(replica -> replica.keyspace().authFence())
+                    .containsOnly(host.replicas().get(0).keyspace().auth().version());
             assertThatThrownBy(() -> Restore.forceNewCluster(member)).hasMessageContaining("in use");
         }
         assertThatThrownBy(() -> Restore.forceNewCluster(member("typo"))).hasMessageContaining("has no data");

@@ -21,6 +21,7 @@ import io.grpc.StatusException;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
+import io.mandate.etcdapi.AuthDisableRequest;
 import io.mandate.etcdapi.AuthEnableRequest;
 import io.mandate.etcdapi.AuthRoleAddRequest;
 import io.mandate.etcdapi.AuthRoleGrantPermissionRequest;
@@ -33,6 +34,8 @@ import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.Permission;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.PutResponse;
+import io.mandate.etcdapi.SnapshotRequest;
+import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.WatchCreateRequest;
 import io.mandate.etcdapi.WatchGrpc;
@@ -63,6 +66,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -282,7 +286,7 @@ class AccessTest {
         AtomicLong seconds = new AtomicLong();
         Tokens tokens = new Tokens(AuthOptions.DEFAULT, api.replica, () -> Instant.ofEpochSecond(seconds.get()));
         api.replica.addListener(tokens);
-        String token = tokens.issue("app", api.replica.keyspace().auth()).join();
+        String token = tokens.issue("app", api.replica.keyspace().auth(), false).join();
         for (int pause : List.of(299, 299, 300)) {
             seconds.addAndGet(pause);
             assertThat(tokens.use(token).isPresent()).isEqualTo(pause < 300);
@@ -317,5 +321,62 @@ class AccessTest {
                         "'request':{'key':'z'},'code':'PERMISSION_DENIED'",
                         "'method':'Authenticate','request':{'name':'app'},'code':'OK'",
                         "{'key':'a','range_end':'b'}},'code':'OK'");
+    }
+
+    /**
+     * Starts a call while the node does not know yet that authentication is enabled, which it learns at its barrier.
+     */
+    private void assertRefusedAfterCatchingUp(Runnable anonymous) {
+        as(root, api.auth()).authDisable(AuthDisableRequest.getDefaultInstance());
+        CompletableFuture<Void> barrier = new CompletableFuture<>();
+        api.replica.holdBarriers(barrier);
+        int asked = api.replica.barriers.get();
+        CompletableFuture<Void> call = CompletableFuture.runAsync(anonymous);
+        eventually("the barrier", () -> api.replica.barriers.get() > asked || call.isDone());
+        api.replica.apply(Request.of(AuthChange.of(AuthChange.Kind.ENABLE, "", "")));
+        barrier.complete(null);
+        assertThatThrownBy(call::join).hasMessageContaining("user name is empty");
+    }
+
+    @Test
+    void aNodeThatHasJustStartedServesNoLocalReadByItsOldUsers() {
+        api.replica.caughtUp = false;
+        assertRefusedAfterCatchingUp(() ->
+                api.kv().range(range("a").toBuilder().setSerializable(true).build()));
+    }
+
+    @Test
+    void aSnapshotIsCheckedAgainWhenItHasBeenTaken() {
+        assertRefusedAfterCatchingUp(() ->
+                api.maintenance().snapshot(SnapshotRequest.getDefaultInstance()).next());
+    }
+
+    @Test
+    void theAuditLogHasAllKeysOfAWriteAndFewOfARefusal() {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        IntStream.range(0, 4).forEach(i -> txn.addSuccess(EtcdApiFixture.operation(put("z" + i, "v"))));
+        assertRefused(() -> as(app, api.kv()).txn(txn.build()), Code.PERMISSION_DENIED, DENIED);
+        as(root, api.kv()).txn(txn.build());
+
+        List<String> lines = eventually(
+                "both lines",
+                () -> Files.readAllLines(directory.resolve("audit")).stream()
+                        .filter(line -> line.contains("Txn"))
+                        .toList(),
+                found -> found.size() == 2);
+        assertThat(lines.get(0)).contains("z0", "truncated").doesNotContain("z3");
+        assertThat(lines.get(1)).contains("z3");
+    }
+
+    @Test
+    void rootAloneLogsInAtANodeWithoutAMajority() {
+        api.replica.leaderKnown(false);
+        api.replica.failWith(ReplicationException.Kind.TIMED_OUT);
+        assertThat(as(logIn("root", "secret"), api.maintenance())
+                        .status(StatusRequest.getDefaultInstance())
+                        .hasHeader())
+                .isTrue();
+        assertThatThrownBy(() -> logIn("root", "guess")).hasMessageContaining("authentication failed");
+        assertThatThrownBy(() -> logIn("app", "secret")).hasMessageContaining("timed out");
     }
 }

@@ -36,6 +36,7 @@ final class MemoryReplica implements Replica {
     private volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
     private volatile CompletableFuture<Void> proposals = CompletableFuture.completedFuture(null);
     private volatile boolean leaderKnown = true;
+    volatile boolean caughtUp = true;
     private long index;
 
     /** From now on everything fails with {@code kind}; null ends the failure. */
@@ -153,5 +154,10 @@ final class MemoryReplica implements Replica {
         return memberId == MEMBER_ID
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(new ReplicationException(Kind.BAD_TRANSFEREE, "no such member"));
+    }
+
+    @Override
+    public boolean hasCaughtUp() {
+        return caughtUp;
     }
 }

@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.mandate.etcdapi.LeaseGrantResponse;
 import io.mandate.etcdapi.TxnResponse;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
@@ -20,12 +21,16 @@ import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a line to the audit log when a call ends, and when a watcher is created or refused. Single renewals and events
  * have none. Thread-safe.
  */
 public final class AuditInterceptor implements ServerInterceptor {
+    /** Some errors quote what the client has sent. */
+    private static final int ERROR_CHARS_MAX = 256;
+
     private final AuditLog log;
     private final AccessControl access;
     private final int group;
@@ -63,7 +68,8 @@ public final class AuditInterceptor implements ServerInterceptor {
          */
         private final Deque<JsonObject> watchers = new ArrayDeque<>();
 
-        private JsonObject subject = new JsonObject();
+        private final JsonObject result = new JsonObject();
+        private @Nullable Message only;
         private String user;
         private boolean ended;
 
@@ -75,9 +81,9 @@ public final class AuditInterceptor implements ServerInterceptor {
 
         synchronized void received(ReqT request) {
             if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
-                watchers.add(AuditSubject.of(watch));
+                watchers.add(AuditSubject.of(watch, true));
             } else if (getMethodDescriptor().getType().clientSendsOneMessage()) {
-                subject = AuditSubject.of((Message) request);
+                only = (Message) request;
             }
         }
 
@@ -89,7 +95,9 @@ public final class AuditInterceptor implements ServerInterceptor {
 
         private synchronized void answered(RespT response) {
             if (response instanceof TxnResponse txn) {
-                subject.addProperty("succeeded", txn.getSucceeded());
+                result.addProperty("succeeded", txn.getSucceeded());
+            } else if (response instanceof LeaseGrantResponse grant) {
+                result.addProperty("ID", Long.toHexString(grant.getID()));
             } else if (response instanceof WatchResponse watch && watch.getCreated()) {
                 if (watch.getCanceled()) {
                     write(watchers.removeLast(), Status.CANCELLED.withDescription(watch.getCancelReason()));
@@ -108,8 +116,21 @@ public final class AuditInterceptor implements ServerInterceptor {
         synchronized void ended(Status status) {
             if (!ended) {
                 ended = true;
+                JsonObject subject = only == null ? new JsonObject() : AuditSubject.of(only, mayHaveHadEffect(status));
+                result.asMap().forEach(subject::add);
                 write(subject, status);
             }
+        }
+
+        private boolean mayHaveHadEffect(Status status) {
+            return switch (status.getCode()) {
+                case OK -> true;
+                case INVALID_ARGUMENT, UNAUTHENTICATED, PERMISSION_DENIED -> false;
+                default ->
+                    !access.auth().isEnabled()
+                            || !user.isEmpty()
+                            || !access.nameOf(credentials).isEmpty();
+            };
         }
 
         private void write(JsonObject about, Status status) {
@@ -132,7 +153,10 @@ public final class AuditInterceptor implements ServerInterceptor {
             line.add("request", about);
             line.addProperty("code", status.getCode().name());
             if (status.getDescription() != null) {
-                line.addProperty("error", status.getDescription());
+                line.addProperty(
+                        "error",
+                        status.getDescription()
+                                .substring(0, Math.min(status.getDescription().length(), ERROR_CHARS_MAX)));
             }
             log.add(line.toString());
         }

@@ -32,19 +32,23 @@ final class AuditSubject {
             "alarm",
             "revision");
 
-    /** Enough for the largest transaction of the default limit. */
-    private static final int VALUES_MAX = 2_048;
+    /** Of a request without an effect, which anybody can send. */
+    private static final int BRIEF_VALUES_MAX = 8;
 
     private static final int TEXT_BYTES_MAX = 256;
 
+    private final int valuesMax;
     private int values;
 
-    private AuditSubject() {}
+    private AuditSubject(int valuesMax) {
+        this.valuesMax = valuesMax;
+    }
 
-    static JsonObject of(Message request) {
-        AuditSubject subject = new AuditSubject();
+    /** @param whole whether all keys are named, or only the first ones */
+    static JsonObject of(Message request, boolean whole) {
+        AuditSubject subject = new AuditSubject(whole ? Integer.MAX_VALUE : BRIEF_VALUES_MAX);
         JsonObject object = subject.object(request);
-        if (subject.values > VALUES_MAX) {
+        if (subject.values > subject.valuesMax) {
             object.addProperty("truncated", true);
         }
         return object;
@@ -65,7 +69,7 @@ final class AuditSubject {
         if (value instanceof List<?> list) {
             JsonArray array = new JsonArray();
             list.stream()
-                    .takeWhile(each -> values <= VALUES_MAX)
+                    .takeWhile(each -> values <= valuesMax)
                     .forEachOrdered(each -> array.add(element(field, each)));
             return array;
         }

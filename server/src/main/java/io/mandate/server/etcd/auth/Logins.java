@@ -45,14 +45,26 @@ public final class Logins {
                 cut(user, AuthState.NAME_CHARS_MAX + 1),
                 from instanceof InetSocketAddress address ? address.getHostString() : "");
         Context call = Context.current();
-        return groupZero
-                .readBarrier()
-                .thenRun(() -> admit(attempt, from))
+        CompletableFuture<Void> caughtUp =
+                isRootInAnOutage(attempt.user()) ? CompletableFuture.completedFuture(null) : groupZero.readBarrier();
+        return caughtUp.thenRun(() -> admit(attempt, from))
                 .thenComposeAsync(
                         admitted -> call.isCancelled()
                                 ? CompletableFuture.failedFuture(new CancellationException())
                                 : check(attempt, cutPassword, from),
                         hashing);
+    }
+
+    /**
+     * An operator needs the status and a snapshot of a survivor. The token ends if the password turns out to be old.
+     */
+    private boolean isRootInAnOutage(String name) {
+        AuthState auth = groupZero.keyspace().auth();
+        User user = auth.users().get(name);
+        return !groupZero.status().hasLeader()
+                && auth.isEnabled()
+                && user != null
+                && user.roles().contains(AuthState.ROOT);
     }
 
     private static String cut(String text, int charsMax) {
@@ -85,7 +97,7 @@ public final class Logins {
             throw refusal.asRuntimeException();
         }
         throttle.succeeded(attempt);
-        return tokens.issue(attempt.user(), auth);
+        return tokens.issue(attempt.user(), auth, isRootInAnOutage(attempt.user()));
     }
 
     /**

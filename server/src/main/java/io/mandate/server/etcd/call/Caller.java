@@ -51,9 +51,24 @@ public final class Caller {
                         && !group.status().isLeader())) {
             return authorizeLatest(requirement);
         }
+        return authorizeLocally(requirement);
+    }
+
+    /**
+     * As {@link #authorize}, also by users that are out of date: for what shows no data, and is needed without a
+     * majority.
+     */
+    public CompletableFuture<Long> authorizeLocally(Requirement requirement) {
         return access.verified(credentials)
                 .thenApply(verified -> check(requirement))
-                .exceptionallyCompose(refused -> authorizeLatest(requirement));
+                .exceptionallyCompose(refused ->
+                        isFinal(refused) ? CompletableFuture.failedFuture(refused) : authorizeLatest(requirement));
+    }
+
+    /** Without a leader the node cannot learn of a token, and its client had better log in again. */
+    private boolean isFinal(Throwable refused) {
+        return Status.fromThrowable(refused).getCode() == Status.Code.UNAUTHENTICATED
+                && !access.groupZero().status().hasLeader();
     }
 
     /** As {@link #authorize}, after a read barrier. */
@@ -90,8 +105,9 @@ public final class Caller {
                 : EtcdErrors.PERMISSION_DENIED;
     }
 
+    /** A node that has just started may still be before the entry that enabled authentication. */
     private boolean isCurrent(long version) {
-        return version >= group.keyspace().authFence();
+        return access.groupZero().hasCaughtUp() && version >= group.keyspace().authFence();
     }
 
     /** Reads if the requirement is met before, and still afterwards. */

@@ -80,11 +80,9 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> responses) {
         CompletableFuture<Void> ready = access.caller(groupZero)
-                .read(
-                        Requirement.ANY_USER,
-                        () -> request.getLinearizable()
-                                ? groupZero.readBarrier()
-                                : CompletableFuture.completedFuture(null));
+                .authorizeLocally(Requirement.ANY_USER)
+                .thenCompose(version ->
+                        request.getLinearizable() ? groupZero.readBarrier() : CompletableFuture.completedFuture(null));
         UnaryResponses.send(
                 ready,
                 responses,

@@ -26,6 +26,7 @@ import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.Request;
 import io.mandate.server.backup.Backup;
 import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
@@ -73,7 +74,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> responses) {
-        UnaryResponses.send(asRoot(), responses, version -> status());
+        UnaryResponses.send(access.caller(replica).authorizeLocally(Requirement.ROOT), responses, version -> status());
     }
 
     /** By what this node knows, as in etcd: an operator needs these calls most when there is no majority. */
@@ -223,6 +224,23 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> responses) {
         ServerCallStreamObserver<SnapshotResponse> stream = (ServerCallStreamObserver<SnapshotResponse>) responses;
         SnapshotCall call = new SnapshotCall(stream, largeReads);
-        asRootWithoutCode().thenCompose(version -> Backup.captureLatest(groups)).whenComplete(call::start);
+        List<Caller> inEachGroup = groups.stream().map(access::caller).toList();
+        asRootWithoutCode()
+                .thenCompose(version -> Backup.captureLatest(groups))
+                .thenCompose(backup -> ifStillRoot(inEachGroup, backup))
+                .whenComplete(call::start);
+    }
+
+    /** The node has caught up for the backup, and may have learnt only then that the caller must not have it. */
+    private static CompletableFuture<Backup> ifStillRoot(List<Caller> inEachGroup, Backup backup) {
+        return CompletableFuture.allOf(inEachGroup.stream()
+                        .map(caller -> caller.authorize(Requirement.ROOT))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(allowed -> backup)
+                .whenComplete((allowed, refused) -> {
+                    if (refused != null) {
+                        backup.close();
+                    }
+                });
     }
 }

@@ -3,6 +3,7 @@ package io.mandate.server.etcd.recipes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mandate.etcdapi.election.CampaignRequest;
@@ -19,9 +20,11 @@ import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.RequestRules;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Caller;
+import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.ResponseTranslation;
@@ -164,8 +167,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> responses) {
-        if (!request.hasLeader()) {
-            responses.onError(Recipes.unknown(NO_LEADER_KEY));
+        if (request.getLeader().getKey().isEmpty()) {
+            responses.onError(withoutKey(request.hasLeader()));
             return;
         }
         LeaderKey leader = request.getLeader();
@@ -182,8 +185,8 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> responses) {
-        if (!request.hasLeader()) {
-            responses.onError(Recipes.unknown(NO_LEADER_KEY));
+        if (request.getLeader().getKey().isEmpty()) {
+            responses.onError(withoutKey(request.hasLeader()));
             return;
         }
         LeaderKey leader = request.getLeader();
@@ -239,5 +242,12 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private Recipes recipes() {
         return new Recipes(replica, quota, access.caller(replica));
+    }
+
+    private static StatusRuntimeException withoutKey(boolean hasLeader) {
+        return Recipes.unknown(
+                hasLeader
+                        ? EtcdErrors.of(RequestRules.Violation.KEY_NOT_PROVIDED).getDescription()
+                        : NO_LEADER_KEY);
     }
 }

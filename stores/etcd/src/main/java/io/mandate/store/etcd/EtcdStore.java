@@ -76,6 +76,9 @@ public final class EtcdStore implements LeaseStore {
     /** For the first answer: the machine may still be starting its services. */
     private static final long CONNECT_TIMEOUT_MILLIS = 10_000;
 
+    private static final String PERMISSIONS =
+            " (an election NAME needs readwrite for the prefixes NAME/ and mandate/history/NAME)";
+
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
 
     private final Endpoints endpoints;
@@ -520,7 +523,10 @@ public final class EtcdStore implements LeaseStore {
         String words = cause instanceof StatusRuntimeException refused
                 ? refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()
                 : "no answer within " + timeoutMillis + " ms";
-        return new StoreException("the store at " + endpoints.name() + " refused or failed: " + words, cause);
+        return new StoreException(
+                "the store at " + endpoints.name() + " refused or failed: " + words
+                        + (words.endsWith("permission denied") ? PERMISSIONS : ""),
+                cause);
     }
 
     private static ByteString key(String key) {

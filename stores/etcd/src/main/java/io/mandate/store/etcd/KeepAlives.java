@@ -11,6 +11,7 @@ import io.mandate.etcdapi.LeaseKeepAliveResponse;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ final class KeepAlives implements AutoCloseable {
         open.send(leaseId, answer);
         if (stream != open) {
             // It failed while it was opened.
-            open.fail(new StoreException("the store cannot be reached"));
+            open.fail(Objects.requireNonNull(open.cause));
         }
         return answer;
     }
@@ -90,6 +91,8 @@ final class KeepAlives implements AutoCloseable {
         private final Channel channel;
         private final Map<Long, Queue<CompletableFuture<Long>>> waiting = new HashMap<>();
         private @Nullable ClientCallStreamObserver<LeaseKeepAliveRequest> requests;
+
+        private @Nullable Throwable cause;
 
         Stream(Channel channel) {
             this.channel = channel;
@@ -126,6 +129,7 @@ final class KeepAlives implements AutoCloseable {
         }
 
         void fail(Throwable why) {
+            cause = why;
             if (!isTokenRefused(why)) {
                 endpoints.leave(channel);
             }

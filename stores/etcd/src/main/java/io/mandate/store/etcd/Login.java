@@ -137,7 +137,6 @@ final class Login {
             try {
                 EtcdCredentials given = credentials.get();
                 return AuthGrpc.newBlockingStub(channel)
-                        .withInterceptors(StoreMetadata.requiringLeader())
                         .withDeadlineAfter(LOGIN_SECONDS_MAX, TimeUnit.SECONDS)
                         .authenticate(AuthenticateRequest.newBuilder()
                                 .setName(given.user())

@@ -10,9 +10,9 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.mandate.election.store.CasResult;
-import io.mandate.etcdapi.MaintenanceGrpc;
-import io.mandate.etcdapi.StatusRequest;
-import io.mandate.etcdapi.StatusResponse;
+import io.mandate.etcdapi.ClusterGrpc;
+import io.mandate.etcdapi.MemberListRequest;
+import io.mandate.etcdapi.MemberListResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -94,10 +94,10 @@ class EndpointsTest {
     void anEndpointThatAnswersButCanDoNothingIsLeftForTheNext() throws Exception {
         // Who it is it can say without the others of its cluster; it never answers anything else.
         Server cutOff = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new MaintenanceGrpc.MaintenanceImplBase() {
+                .addService(new ClusterGrpc.ClusterImplBase() {
                     @Override
-                    public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
-                        answer.onNext(StatusResponse.getDefaultInstance());
+                    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> answer) {
+                        answer.onNext(MemberListResponse.getDefaultInstance());
                         answer.onCompleted();
                     }
                 })

@@ -9,9 +9,9 @@ import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.mandate.election.store.StoreException;
-import io.mandate.etcdapi.MaintenanceGrpc;
-import io.mandate.etcdapi.StatusRequest;
-import io.mandate.etcdapi.StatusResponse;
+import io.mandate.etcdapi.ClusterGrpc;
+import io.mandate.etcdapi.MemberListRequest;
+import io.mandate.etcdapi.MemberListResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -28,13 +28,13 @@ class SlowStoreTest {
     private static final Duration TIMEOUT = Duration.ofMillis(100);
 
     /** Answers the third who asks, and those after. */
-    private static final class Slow extends MaintenanceGrpc.MaintenanceImplBase {
+    private static final class Slow extends ClusterGrpc.ClusterImplBase {
         final AtomicInteger asked = new AtomicInteger();
 
         @Override
-        public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
+        public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> answer) {
             if (asked.incrementAndGet() >= 3) {
-                answer.onNext(StatusResponse.getDefaultInstance());
+                answer.onNext(MemberListResponse.getDefaultInstance());
                 answer.onCompleted();
             }
         }

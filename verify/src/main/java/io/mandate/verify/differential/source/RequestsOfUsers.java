@@ -46,6 +46,7 @@ import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.election.CampaignRequest;
 import io.mandate.etcdapi.election.CampaignResponse;
 import io.mandate.etcdapi.election.ElectionGrpc;
+import io.mandate.etcdapi.election.LeaderKey;
 import io.mandate.etcdapi.election.LeaderRequest;
 import io.mandate.etcdapi.election.ProclaimRequest;
 import io.mandate.etcdapi.election.ResignRequest;
@@ -270,7 +271,17 @@ public final class RequestsOfUsers {
     private void recipes(String user) {
         ByteString name = Requests.bytes(random.pick("a", "b", "c", "d", "e") + "/queue" + names++);
         long lease = random.between(1, 12);
-        if (random.chance(50)) {
+        if (random.chance(5)) {
+            add(
+                    ROOT,
+                    ElectionGrpc.getProclaimMethod(),
+                    ProclaimRequest.newBuilder()
+                            .setLeader(LeaderKey.newBuilder().setLease(lease)));
+            add(
+                    ROOT,
+                    ElectionGrpc.getResignMethod(),
+                    ResignRequest.newBuilder().setLeader(LeaderKey.newBuilder().setLease(lease)));
+        } else if (random.chance(50)) {
             add(
                     user,
                     LockGrpc.getLockMethod(),
