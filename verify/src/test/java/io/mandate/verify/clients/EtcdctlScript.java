@@ -342,7 +342,8 @@ final class EtcdctlScript {
         run("member", "remove", "abcdef");
         run("member", "remove", learner);
         run("member", "remove", learner);
-        String voter = addMember("member", "add", "n4", "--peer-urls=http://127.0.0.1:9", "-w", "json");
+        // Another URL: etcd makes an id of the URL and the second, and refuses that of a removed member.
+        String voter = addMember("member", "add", "n4", "--peer-urls=http://127.0.0.1:12", "-w", "json");
         run("member", "list");
         run("member", "remove", voter, "-w", "json");
         run("member", "list");

@@ -162,11 +162,9 @@ class SecuredClusterTest {
                     .contains("permission denied");
             before.release().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
             assertThat(before.term().ended().join()).isEqualTo(TermEnd.RESIGNED);
-            assertThat(election.lead()
-                            .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                            .term()
-                            .token())
-                    .isGreaterThan(before.term().token());
+            try (Leadership after = election.lead().get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)) {
+                assertThat(after.term().token()).isGreaterThan(before.term().token());
+            }
         } finally {
             cluster.restartAll();
         }

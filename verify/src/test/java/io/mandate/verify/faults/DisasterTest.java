@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.mandate.cli.Main;
 import io.mandate.election.Election;
+import io.mandate.election.Leadership;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.HashKVRequest;
 import io.mandate.etcdapi.KVGrpc;
@@ -59,8 +60,9 @@ class DisasterTest {
                 Election election = Election.on(store)
                         .name("billing")
                         .ttl(Duration.ofSeconds(60))
-                        .join()) {
-            return election.lead().get(60, TimeUnit.SECONDS).term().token();
+                        .join();
+                Leadership leadership = election.lead().get(60, TimeUnit.SECONDS)) {
+            return leadership.term().token();
         }
     }
 
@@ -126,8 +128,9 @@ class DisasterTest {
                     Election election = Election.on(store)
                             .name("billing")
                             .ttl(Duration.ofMinutes(10))
-                            .join()) {
-                long leading = election.lead().get(60, TimeUnit.SECONDS).term().token();
+                            .join();
+                    Leadership leadership = election.lead().get(60, TimeUnit.SECONDS)) {
+                long leading = leadership.term().token();
                 snapshot = eventually(
                                 "a snapshot with the leader",
                                 () -> newest(backups),

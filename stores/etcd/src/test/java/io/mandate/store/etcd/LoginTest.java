@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.mandate.election.Election;
+import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import io.mandate.etcdapi.AuthEnableRequest;
 import io.mandate.etcdapi.AuthGrpc;
@@ -116,8 +117,9 @@ class LoginTest {
                 Election election = Election.on(store)
                         .name("billing")
                         .ttl(Duration.ofSeconds(6))
-                        .join()) {
-            Term term = election.lead().get().term();
+                        .join();
+                Leadership leadership = election.lead().get()) {
+            Term term = leadership.term();
             Instant firstDeadline = term.deadline();
             eventually("more than a time to live", () -> Instant.now().isAfter(firstDeadline));
             term.requireValid(Duration.ZERO);
