@@ -134,11 +134,13 @@ final class PartitionedDemo implements AutoCloseable {
                     name + " to prepare a write to partition " + partition,
                     () -> stopped.find(before, line -> line.equals("holds " + partition)));
         }
+        Map<Integer, Optional<String>> read =
+                held.stream().collect(Collectors.toMap(partition -> partition, this::lastEntry));
         steady.remove(name);
         stopped.signal("STOP");
         timeline.note("kill -STOP %s, which is about to write to %d partitions", name, held.size());
         settled("other members own all its partitions", state -> without(state, name));
-        awaitWritesOfOthers(name, held);
+        awaitWritesAfter(read);
         int asleep = stopped.linesSoFar();
         stopped.send("go on");
         stopped.signal("CONT");
@@ -159,12 +161,12 @@ final class PartitionedDemo implements AutoCloseable {
         steady.put(name, member(name).output("lost").size());
     }
 
-    /** When the new owners have written, the files know their tokens. */
-    private void awaitWritesOfOthers(String name, Set<Integer> partitions) throws Exception {
-        for (int partition : partitions) {
+    /** When the new owners have written, the files know their tokens. An entry from before may be a dead owner's. */
+    private void awaitWritesAfter(Map<Integer, Optional<String>> before) throws Exception {
+        for (int partition : before.keySet()) {
             await(
                     "partition " + partition + " to be written by its new owner",
-                    () -> lastEntry(partition).filter(last -> !last.contains(" by " + name + " ")));
+                    () -> lastEntry(partition).filter(last -> !Optional.of(last).equals(before.get(partition))));
         }
     }
 
