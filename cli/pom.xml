@@ -188,9 +188,38 @@
                   <includes>
                     <include>mandate-*/**</include>
                     <include>mandate-*.tar.gz</include>
+                    <include>share/**</include>
                   </includes>
                 </fileset>
               </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Man pages and completion for shells, in target/share. After the plugin that cleans it. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>${exec.plugin.version}</version>
+        <executions>
+          <execution>
+            <id>manual</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>io.mandate.cli.Main</argument>
+                <argument>manual</argument>
+                <argument>${project.build.directory}/share</argument>
+                <argument>${project.version}</argument>
+                <argument>${project.build.outputTimestamp}</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

@@ -27,6 +27,8 @@ import io.mandate.cli.election.LockCommand;
 import io.mandate.cli.election.PartitionsCommand;
 import io.mandate.cli.election.RunCommand;
 import io.mandate.cli.election.StoreCommand;
+import io.mandate.cli.manual.CompletionCommand;
+import io.mandate.cli.manual.ManualCommand;
 import io.mandate.cli.server.DevCommand;
 import io.mandate.cli.server.PrepareCommand;
 import io.mandate.cli.server.ServerCommand;
@@ -137,6 +139,8 @@ public final class Main implements Runnable {
         commands.put("role", RoleCommand.class);
         commands.put("snapshot", SnapshotCommand.class);
         commands.put("copy", CopyCommand.class);
+        commands.put("completion", CompletionCommand.class);
+        commands.put("manual", ManualCommand.class);
         return commands;
     }
 
@@ -147,7 +151,8 @@ public final class Main implements Runnable {
     public static CommandLine commandLine(String... arguments) {
         CommandLine commandLine = new CommandLine(new Main());
         Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
-        Collection<Class<?>> known = named == null ? COMMANDS.values() : List.of(named);
+        boolean needsAll = named == CompletionCommand.class || named == ManualCommand.class;
+        Collection<Class<?>> known = named == null || needsAll ? COMMANDS.values() : List.of(named);
         known.forEach(commandLine::addSubcommand);
         IParameterExceptionHandler picocli = commandLine.getParameterExceptionHandler();
         return LiteralArguments.of(commandLine)

@@ -34,7 +34,7 @@ public final class DevCommand implements Callable<Integer> {
             names = "--data-dir",
             paramLabel = "DIR",
             defaultValue = "${sys:user.home}/.mandate/dev",
-            description = "The directory of the node's data (${DEFAULT-VALUE}).")
+            description = "The directory of the node's data (~/.mandate/dev).")
     private Path dataDirectory;
 
     @Option(
