@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.mandate.cli.command.ExitCode;
 import io.mandate.cli.command.NodeException;
 import io.mandate.cli.command.SettingException;
+import io.mandate.cli.command.Terminal;
 import io.mandate.election.store.StoreException;
 import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;
@@ -19,12 +20,17 @@ final class Failures {
 
     static int explain(Throwable failure, PrintWriter err) {
         Throwable cause = unwrapped(failure);
-        err.println("mandate: " + line(cause).replaceAll("\\s*\\R\\s*", "; "));
+        err.println(prefix() + line(cause).replaceAll("\\s*\\R\\s*", "; "));
         if (isDebugged()) {
             failure.printStackTrace(err);
         }
         err.flush();
         return exitCode(cause);
+    }
+
+    /** Begins the line of a failure. */
+    static String prefix() {
+        return Terminal.ERROR.paint(Terminal.Style.RED, "mandate:") + " ";
     }
 
     /** Whether stack traces are wanted. */

@@ -14,7 +14,7 @@ import io.mandate.cli.client.UserCommand;
 import io.mandate.cli.client.WatchCommand;
 import io.mandate.cli.command.ExitCode;
 import io.mandate.cli.command.LiteralArguments;
-import io.mandate.cli.command.WrongValue;
+import io.mandate.cli.command.Terminal;
 import io.mandate.cli.demo.DemoCandidateCommand;
 import io.mandate.cli.demo.DemoCommand;
 import io.mandate.cli.demo.DemoMemberCommand;
@@ -47,7 +47,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -154,17 +154,10 @@ public final class Main implements Runnable {
         boolean needsAll = named == CompletionCommand.class || named == ManualCommand.class;
         Collection<Class<?>> known = named == null || needsAll ? COMMANDS.values() : List.of(named);
         known.forEach(commandLine::addSubcommand);
-        IParameterExceptionHandler picocli = commandLine.getParameterExceptionHandler();
+
         return LiteralArguments.of(commandLine)
-                .setParameterExceptionHandler((wrong, words) -> {
-                    Optional<String> value = WrongValue.reason(wrong);
-                    if (value.isPresent()) {
-                        wrong.getCommandLine().getErr().println("mandate: " + value.get());
-                        return ExitCode.USAGE;
-                    }
-                    nameUnknownOption(wrong.getCommandLine());
-                    return picocli.handleParseException(wrong, words);
-                })
+                .setParameterExceptionHandler((wrong, words) -> WrongUsage.explain(wrong))
+                .setColorScheme(Help.defaultColorScheme(Terminal.OUTPUT.hasColour() ? Help.Ansi.ON : Help.Ansi.OFF))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionStrategy(Main::run)
                 .setExecutionExceptionHandler((failure, failed, parsed) -> Failures.explain(failure, failed.getErr()))
@@ -175,22 +168,6 @@ public final class Main implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(), "Name a command, for instance: mandate demo");
-    }
-
-    /** picocli would only name the next missing argument. */
-    private static void nameUnknownOption(CommandLine commandLine) {
-        commandLine.getUnmatchedArguments().stream()
-                .filter(unknown -> unknown.startsWith("-"))
-                .findFirst()
-                .ifPresent(unknown -> commandLine
-                        .getErr()
-                        .println("mandate: there is no option '" + unknown + "'"
-                                + (commandLine
-                                                .getCommandSpec()
-                                                .positionalParameters()
-                                                .isEmpty()
-                                        ? ""
-                                        : "; put values that begin with a hyphen after --, behind all options")));
     }
 
     /** picocli would let errors through, with a stack trace and the JVM's exit code. */

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Terminal;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;
 import io.mandate.etcdapi.RangeRequest;
@@ -173,5 +174,40 @@ class LaunchedCommandTest {
                 """);
         assertThat(outcome.exitCode()).isZero();
         assertThat(outcome.lines()).containsExactly("MANDATE_ELECTION=wächter");
+    }
+
+    /** What a terminal gets from these commands. */
+    private static String atTerminal(String commands) throws IOException, InterruptedException {
+        ShellScript.require("zsh");
+        return run(Map.of("TERM", "xterm", "COMMANDS", commands), """
+                export mandate endpoints
+                zsh -fc 'zmodload zsh/zpty; zpty shell sh -c ${(q)COMMANDS}; zpty -r shell' || true
+                """).out();
+    }
+
+    @Test
+    void onlyATerminalGetsColourAndProgress() throws Exception {
+        assertThat(atTerminal("$mandate snapshot save saved $endpoints"))
+                .containsSubsequence("saving [####################] 100%", Terminal.CLEAR_LINE + "\u001b[1mSAVED");
+        assertThat(atTerminal("$mandate snapshot restore saved --data-dir restored"))
+                .containsSubsequence("checking [", "restoring [", Terminal.CLEAR_LINE + "restored the data");
+        assertThat(atTerminal("$mandate snapshot save saved $endpoints 2>&1 | cat; NO_COLOR=1 $mandate get --help"))
+                .contains("SAVED", "Usage")
+                .doesNotContain("\u001b", "saving");
+    }
+
+    @Test
+    void commandsThatLeadPrintTheirTermsForScripts() throws Exception {
+        ShellScript.Outcome outcome = run(Map.of(), """
+                mkfifo terms
+                for command in elect lock; do
+                    $mandate $command printed $store --output json >terms &
+                    head -n 1 terms
+                    kill $!
+                    wait
+                done
+                """);
+        assertThat(outcome.out().replaceAll("\\d+", "N").replace('"', '\'').lines())
+                .containsExactly("{'election':'printed','leading':true,'token':N}", "{'lock':'printed','token':N}");
     }
 }

@@ -1,6 +1,6 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
+import io.mandate.cli.command.Fields;
 import io.mandate.etcdapi.AuthDisableRequest;
 import io.mandate.etcdapi.AuthEnableRequest;
 import io.mandate.etcdapi.AuthGrpc;
@@ -52,9 +52,7 @@ public final class AuthCommand {
     @Command(name = "status", description = "Print whether authentication is enabled.", mixinStandardHelpOptions = true)
     void status(@Mixin AuthRequests store) {
         AuthStatusResponse status = store.read(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-        JsonObject object = new JsonObject();
-        object.addProperty("enabled", status.getEnabled());
-        object.addProperty("revision", status.getAuthRevision());
-        store.print(List.of(object));
+        store.output.print(
+                List.of(new Fields().with("enabled", status.getEnabled()).with("revision", status.getAuthRevision())));
     }
 }

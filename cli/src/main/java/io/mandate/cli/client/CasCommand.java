@@ -1,9 +1,9 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import io.mandate.cli.command.Bounds;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
 import io.mandate.etcdapi.Compare;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;
@@ -12,17 +12,14 @@ import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RequestOp;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.TxnResponse;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code mandate cas}. */
 @Command(
@@ -30,8 +27,6 @@ import picocli.CommandLine.Spec;
         description = "Compare and swap: write a key only if it is as expected; else print what it is."
                 + " Exit code 1 if not swapped.")
 public final class CasCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     /** picocli's mixin would add --version, which means something else here. */
     @Option(
@@ -100,30 +95,29 @@ public final class CasCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+
         try (StoreClient client = store.connect()) {
             TxnResponse answer = client.write(KVGrpc.getTxnMethod(), request());
             List<KeyValue> present = answer.getSucceeded()
                     ? List.of()
                     : answer.getResponses(0).getResponseRange().getKvsList();
-            if (store.json) {
-                JsonObject object = new JsonObject();
-                object.addProperty("swapped", answer.getSucceeded());
-                object.addProperty("revision", answer.getHeader().getRevision());
-                present.forEach(kv -> object.add("present", Printer.json(kv)));
-                Printer.json(out, object);
-            } else if (answer.getSucceeded()) {
-                out.println("swapped, revision " + answer.getHeader().getRevision());
-            } else if (present.isEmpty()) {
-                out.println("not swapped: the key does not exist");
-            } else {
-                out.println("not swapped: the key is");
-                Printer.table(
-                        out,
-                        Printer.KEY_HEADINGS,
-                        present.stream().map(Printer::row).toList());
-            }
+            print(answer, present);
             return answer.getSucceeded() ? ExitCode.OK : ExitCode.NO;
+        }
+    }
+
+    private void print(TxnResponse answer, List<KeyValue> present) {
+        long revision = answer.getHeader().getRevision();
+        Fields result = new Fields().with("swapped", answer.getSucceeded()).with("revision", revision);
+        if (present.isEmpty()) {
+            store.output.print(
+                    result.absent(KeyRows.COLUMNS),
+                    answer.getSucceeded() ? "swapped, revision " + revision : "not swapped: the key does not exist");
+        } else {
+            store.output.print(
+                    result.with("present", KeyRows.fields(present.get(0))),
+                    "not swapped: the key is",
+                    String.join("\n", KeyRows.table(present)));
         }
     }
 

@@ -3,6 +3,9 @@ package io.mandate.cli.client;
 import io.mandate.cli.command.Bounds;
 import io.mandate.cli.command.EndpointOptions;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
+import io.mandate.cli.command.Progress;
 import io.mandate.cli.command.SettingException;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.KVGrpc;
@@ -10,11 +13,11 @@ import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.ResponseHeader;
 import io.mandate.store.etcd.EtcdOptions;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -37,6 +40,9 @@ public final class CopyCommand implements Callable<Integer> {
 
     @Spec
     private CommandSpec spec;
+
+    @Mixin
+    private Output output;
 
     @Option(names = "--from", paramLabel = "ADDRESS", required = true, description = "The store to read.")
     private String from;
@@ -103,7 +109,8 @@ public final class CopyCommand implements Callable<Integer> {
                         + " elections move, see 'Moving from etcd' in docs/operations.md");
             }
             CopyWriter writer = new CopyWriter(source, destination, leases);
-            new KeyspaceCopy(source, keys, writer, this::notice).run(revision -> level(revision, writer));
+            new KeyspaceCopy(source, keys, writer, this::notice)
+                    .run(new Progress(spec.commandLine().getErr()), revision -> level(revision, writer));
             return ExitCode.OK;
         }
     }
@@ -114,9 +121,9 @@ public final class CopyCommand implements Callable<Integer> {
     }
 
     private boolean level(long revision, CopyWriter writer) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println("level with revision " + revision + " of the source: " + writer.summary());
-        out.flush();
+        output.print(
+                writer.addCounts(new Fields().with("revision", revision)),
+                "level with revision " + revision + " of the source: " + writer.summary());
         return !untilLevel;
     }
 

@@ -1,6 +1,7 @@
 package io.mandate.cli.client;
 
 import com.google.protobuf.ByteString;
+import io.mandate.cli.command.Fields;
 import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.Event;
@@ -124,6 +125,10 @@ final class CopyWriter {
         }
         renewalNanos.put(leaseId, System.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds) / 3);
         return true;
+    }
+
+    Fields addCounts(Fields result) {
+        return result.with("copied", written).with("leftOut", leftOut);
     }
 
     String summary() {

@@ -1,22 +1,17 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.DeleteRangeResponse;
 import io.mandate.etcdapi.KVGrpc;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code mandate del}. */
 @Command(name = "del", description = "Delete keys.", mixinStandardHelpOptions = true)
 public final class DeleteCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private StoreOptions store;
@@ -26,7 +21,7 @@ public final class DeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+
         try (StoreClient client = store.connect()) {
             Keys.WireRange range = keys.range();
             DeleteRangeResponse answer = client.write(
@@ -35,15 +30,10 @@ public final class DeleteCommand implements Callable<Integer> {
                             .setKey(range.key())
                             .setRangeEnd(range.rangeEnd())
                             .build());
-            if (store.json) {
-                JsonObject object = new JsonObject();
-                object.addProperty("deleted", answer.getDeleted());
-                object.addProperty("revision", answer.getHeader().getRevision());
-                Printer.json(out, object);
-            } else {
-                out.println("deleted " + answer.getDeleted() + ", revision "
-                        + answer.getHeader().getRevision());
-            }
+            long revision = answer.getHeader().getRevision();
+            store.output.print(
+                    new Fields().with("deleted", answer.getDeleted()).with("revision", revision),
+                    "deleted " + answer.getDeleted() + ", revision " + revision);
             return answer.getDeleted() > 0 ? ExitCode.OK : ExitCode.NO;
         }
     }

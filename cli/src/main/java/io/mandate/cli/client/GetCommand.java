@@ -1,26 +1,22 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import io.mandate.cli.command.Bounds;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code mandate get}. */
 @Command(name = "get", description = "Read keys.", mixinStandardHelpOptions = true)
 public final class GetCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private StoreOptions store;
@@ -45,12 +41,12 @@ public final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+
         try (StoreClient client = store.connect()) {
             RangeResponse answer = serializable
                     ? client.readLocally(KVGrpc.getRangeMethod(), request())
                     : client.read(KVGrpc.getRangeMethod(), request());
-            print(out, answer);
+            print(store.output, answer);
             return answer.getCount() > 0 || count ? ExitCode.OK : ExitCode.NO;
         }
     }
@@ -67,25 +63,20 @@ public final class GetCommand implements Callable<Integer> {
                 .build();
     }
 
-    private void print(PrintWriter out, RangeResponse answer) {
+    private void print(Output output, RangeResponse answer) {
         List<KeyValue> found = answer.getKvsList();
-        if (store.json && count) {
-            JsonObject object = new JsonObject();
-            object.addProperty("count", answer.getCount());
-            Printer.json(out, object);
-        } else if (store.json) {
-            found.forEach(kv -> Printer.json(out, Printer.json(kv)));
-        } else if (count) {
-            out.println(answer.getCount());
-        } else if (valueOnly) {
-            found.forEach(kv -> out.println(Printer.value(kv.getValue())));
+        if (count) {
+            output.print(new Fields().with("count", answer.getCount()), Long.toString(answer.getCount()));
+        } else if (valueOnly && !output.isJson()) {
+            output.write(found.stream().map(KeyRows::value).toList());
+        } else if (!output.isTable()) {
+            found.forEach(kv -> output.print(KeyRows.fields(kv)));
         } else if (!found.isEmpty()) {
-            Printer.table(
-                    out, Printer.KEY_HEADINGS, found.stream().map(Printer::row).toList());
+            output.write(KeyRows.table(found));
             if (answer.getMore()) {
-                out.println("(" + found.size() + " of " + answer.getCount() + "; more with a larger --limit)");
+                output.write(
+                        List.of("(" + found.size() + " of " + answer.getCount() + "; more with a larger --limit)"));
             }
         }
-        out.flush();
     }
 }

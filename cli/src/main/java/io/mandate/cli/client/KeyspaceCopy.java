@@ -8,6 +8,7 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
+import io.mandate.cli.command.Progress;
 import io.mandate.etcdapi.Event;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.RangeRequest;
@@ -58,9 +59,16 @@ final class KeyspaceCopy {
         this.notices = notices;
     }
 
-    /** @param level gets the revision whenever the copy is level with a new one, and returns whether to go on */
-    void run(LongPredicate level) throws InterruptedException {
-        copyRange();
+    /**
+     * Copies the range, and then its changes.
+     *
+     * @param progress shows the first part, and is closed after it
+     * @param level gets the revision whenever the copy is level with a new one, and returns whether to go on
+     */
+    void run(Progress progress, LongPredicate level) throws InterruptedException {
+        try (progress) {
+            copyRange(progress);
+        }
         while (true) {
             BlockingClientCall<WatchRequest, WatchResponse> watch = ClientCalls.blockingBidiStreamingCall(
                     ClientInterceptors.intercept(
@@ -84,7 +92,8 @@ final class KeyspaceCopy {
         }
     }
 
-    private void copyRange() {
+    private void copyRange(Progress progress) {
+        long copied = 0;
         RangeRequest.Builder next = RangeRequest.newBuilder()
                 .setKey(keys.key())
                 .setRangeEnd(keys.rangeEnd())
@@ -98,6 +107,9 @@ final class KeyspaceCopy {
                     .map(kv -> Event.newBuilder().setKv(kv).build())
                     .toList());
             page.getKvsList().forEach(kv -> next.setKey(kv.getKey().concat(ZERO)));
+            // A page counts the keys from its first one on.
+            progress.count("copying", copied + page.getKvsCount(), copied + page.getCount(), "keys");
+            copied += page.getKvsCount();
         } while (page.getMore());
     }
 

@@ -1,11 +1,13 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.mandate.cli.command.Bounds;
 import io.mandate.cli.command.DurationConverter;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
+import io.mandate.cli.command.Table;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.LeaseGrantResponse;
 import io.mandate.etcdapi.LeaseGrpc;
@@ -15,9 +17,7 @@ import io.mandate.etcdapi.LeaseLeasesRequest;
 import io.mandate.etcdapi.LeaseRevokeRequest;
 import io.mandate.etcdapi.LeaseTimeToLiveRequest;
 import io.mandate.etcdapi.LeaseTimeToLiveResponse;
-import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -63,16 +63,12 @@ public final class LeaseCommand implements Runnable {
         return metadata;
     }
 
-    private static void print(PrintWriter out, boolean json, long leaseId, String rest, long ttlMillis) {
-        if (json) {
-            JsonObject object = new JsonObject();
-            object.addProperty("lease", Long.toHexString(leaseId));
-            object.addProperty("ttlMillis", ttlMillis);
-            Printer.json(out, object);
-        } else {
-            out.println("lease " + Long.toHexString(leaseId) + " " + rest);
-            out.flush();
-        }
+    private static Fields fields(long leaseId, long ttlMillis) {
+        return new Fields().with("lease", Long.toHexString(leaseId)).with("ttlMillis", ttlMillis);
+    }
+
+    private static void print(Output output, long leaseId, String rest, long ttlMillis) {
+        output.print(fields(leaseId, ttlMillis), "lease " + Long.toHexString(leaseId) + " " + rest);
     }
 
     @Command(name = "grant", description = "Create a lease.", mixinStandardHelpOptions = true)
@@ -91,12 +87,7 @@ public final class LeaseCommand implements Runnable {
                             .setTTL((ttl.toMillis() + 999) / 1000)
                             .build(),
                     ttlMillis(ttl.toMillis()));
-            print(
-                    spec.commandLine().getOut(),
-                    store.json,
-                    answer.getID(),
-                    "granted for " + ttl.toMillis() + " ms",
-                    ttl.toMillis());
+            print(store.output, answer.getID(), "granted for " + ttl.toMillis() + " ms", ttl.toMillis());
             return ExitCode.OK;
         }
     }
@@ -108,7 +99,7 @@ public final class LeaseCommand implements Runnable {
                     long leaseId,
             @Option(names = "--once", description = "Renew it once.") boolean once)
             throws InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
+
         try (StoreClient client = store.connect()) {
             while (true) {
                 long ttlSeconds = client.read(
@@ -118,10 +109,10 @@ public final class LeaseCommand implements Runnable {
                                         .build())
                         .getTTL();
                 if (ttlSeconds <= 0) {
-                    print(out, store.json, leaseId, "does not exist or has expired", 0);
+                    print(store.output, leaseId, "does not exist or has expired", 0);
                     return ExitCode.NO;
                 }
-                print(out, store.json, leaseId, "renewed for " + ttlSeconds + " s", ttlSeconds * 1000);
+                print(store.output, leaseId, "renewed for " + ttlSeconds + " s", ttlSeconds * 1000);
                 if (once) {
                     return ExitCode.OK;
                 }
@@ -145,15 +136,14 @@ public final class LeaseCommand implements Runnable {
                             .setID(leaseId)
                             .setKeys(true)
                             .build());
-            List<String> keys = answer.getKeysList().stream().map(Printer::text).toList();
-            print(
-                    spec.commandLine().getOut(),
-                    store.json,
-                    leaseId,
-                    answer.getTTL() < 0
-                            ? "does not exist or has expired"
-                            : "has " + answer.getTTL() + " s of " + answer.getGrantedTTL() + " s, keys " + keys,
-                    Math.max(0, answer.getTTL()) * 1000);
+            List<String> keys =
+                    answer.getKeysList().stream().map(Fields::printable).toList();
+            String state = answer.getTTL() < 0
+                    ? "does not exist or has expired"
+                    : "has " + answer.getTTL() + " s of " + answer.getGrantedTTL() + " s, keys " + keys;
+            store.output.print(
+                    fields(leaseId, Math.max(0, answer.getTTL()) * 1000).with("keys", keys),
+                    "lease " + Long.toHexString(leaseId) + " " + state);
             return answer.getTTL() < 0 ? ExitCode.NO : ExitCode.OK;
         }
     }
@@ -167,30 +157,25 @@ public final class LeaseCommand implements Runnable {
             client.write(
                     LeaseGrpc.getLeaseRevokeMethod(),
                     LeaseRevokeRequest.newBuilder().setID(leaseId).build());
-            print(spec.commandLine().getOut(), store.json, leaseId, "revoked", 0);
+            print(store.output, leaseId, "revoked", 0);
             return ExitCode.OK;
         }
     }
 
     @Command(name = "list", description = "List all leases.", mixinStandardHelpOptions = true)
     int list(@Mixin StoreOptions store) {
-        PrintWriter out = spec.commandLine().getOut();
+
         try (StoreClient client = store.connect()) {
-            List<List<String>> rows = new ArrayList<>();
-            client.read(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
+            List<String> ids = client
+                    .read(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
                     .getLeasesList()
-                    .forEach(lease -> {
-                        if (store.json) {
-                            JsonObject object = new JsonObject();
-                            object.addProperty("lease", Long.toHexString(lease.getID()));
-                            Printer.json(out, object);
-                        } else {
-                            rows.add(List.of(Long.toHexString(lease.getID())));
-                        }
-                    });
-            if (!store.json) {
-                Printer.table(out, List.of("LEASE"), rows);
-            }
+                    .stream()
+                    .map(lease -> Long.toHexString(lease.getID()))
+                    .toList();
+            store.output.print(
+                    ids.stream().map(id -> new Fields().with("lease", id)).toList(),
+                    () -> Table.lines(
+                            List.of("LEASE"), ids.stream().map(List::of).toList()));
             return ExitCode.OK;
         }
     }

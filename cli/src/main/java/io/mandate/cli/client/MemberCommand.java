@@ -1,9 +1,11 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import io.grpc.MethodDescriptor;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
 import io.mandate.cli.command.SettingException;
+import io.mandate.cli.command.Table;
 import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.Member;
 import io.mandate.etcdapi.MemberAddRequest;
@@ -16,7 +18,6 @@ import io.mandate.etcdapi.MemberRemoveResponse;
 import io.mandate.etcdapi.MemberUpdateRequest;
 import io.mandate.etcdapi.MemberUpdateResponse;
 import io.mandate.store.etcd.Endpoint;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -51,12 +52,7 @@ public final class MemberCommand implements Runnable {
                 spec.commandLine(), "Name a command: mandate member list | add | promote | remove | update");
     }
 
-    private void print(boolean json, List<Member> members) {
-        PrintWriter out = spec.commandLine().getOut();
-        if (json) {
-            members.forEach(member -> Printer.json(out, json(member)));
-            return;
-        }
+    private static void print(Output output, List<Member> members) {
         List<List<String>> rows = new ArrayList<>();
         for (Member member : members) {
             rows.add(List.of(
@@ -66,7 +62,7 @@ public final class MemberCommand implements Runnable {
                     String.join(",", member.getPeerURLsList()),
                     isStarted(member) ? String.join(",", member.getClientURLsList()) : "not started"));
         }
-        Printer.table(out, HEADINGS, rows);
+        output.print(members.stream().map(MemberCommand::fields).toList(), () -> Table.lines(HEADINGS, rows));
     }
 
     private static boolean isStarted(Member member) {
@@ -77,20 +73,19 @@ public final class MemberCommand implements Runnable {
         return member.getIsLearner() ? "learner" : "voter";
     }
 
-    private static JsonObject json(Member member) {
-        JsonObject object = new JsonObject();
-        object.addProperty("member", Long.toHexString(member.getID()));
-        object.addProperty("name", member.getName());
-        object.addProperty("role", role(member));
-        object.addProperty("peerUrls", String.join(",", member.getPeerURLsList()));
-        object.addProperty("clientUrls", String.join(",", member.getClientURLsList()));
-        return object;
+    private static Fields fields(Member member) {
+        return new Fields()
+                .with("member", Long.toHexString(member.getID()))
+                .with("name", member.getName())
+                .with("role", role(member))
+                .with("peerUrls", String.join(",", member.getPeerURLsList()))
+                .with("clientUrls", String.join(",", member.getClientURLsList()));
     }
 
     @Command(name = "list", description = "List the members.", mixinStandardHelpOptions = true)
     int list(@Mixin RequestOptions store) {
         try (StoreClient client = store.connect(null)) {
-            print(store.json, members(client));
+            print(store.output, members(client));
             return ExitCode.OK;
         }
     }
@@ -125,19 +120,12 @@ public final class MemberCommand implements Runnable {
                     .map(member -> (member.getID() == added.getID() ? name : nameInCluster(member)) + "="
                             + member.getPeerURLs(0))
                     .collect(Collectors.joining(","));
-            PrintWriter out = spec.commandLine().getOut();
-            if (store.json) {
-                JsonObject object = json(added);
-                object.addProperty("initialCluster", cluster);
-                Printer.json(out, object);
-            } else {
-                out.println(
-                        "member " + Long.toHexString(added.getID()) + " added; start it with an empty data directory:");
-                out.println("mandate server --name " + name + " --initial-cluster-state existing --listen-peer-urls "
-                        + peerUrl + " --initial-cluster " + cluster);
-                out.println("Add its --data-dir and --listen-client-urls, and --groups and TLS as the others have.");
-                out.flush();
-            }
+            store.output.print(
+                    fields(added).with("initialCluster", cluster),
+                    "member " + Long.toHexString(added.getID()) + " added; start it with an empty data directory:",
+                    "mandate server --name " + name + " --initial-cluster-state existing --listen-peer-urls " + peerUrl
+                            + " --initial-cluster " + cluster,
+                    "Add its --data-dir and --listen-client-urls, and --groups and TLS as the others have.");
             return ExitCode.OK;
         }
     }
@@ -166,7 +154,7 @@ public final class MemberCommand implements Runnable {
     private <Q, R> int change(
             RequestOptions store, MethodDescriptor<Q, R> method, Q request, Function<R, List<Member>> members) {
         try (StoreClient client = store.connect(null)) {
-            print(store.json, members.apply(client.write(method, request)));
+            print(store.output, members.apply(client.write(method, request)));
             return ExitCode.OK;
         }
     }

@@ -1,25 +1,20 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.PutResponse;
-import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code mandate put}. */
 @Command(name = "put", description = "Write a key.", mixinStandardHelpOptions = true)
 public final class PutCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private StoreOptions store;
@@ -40,7 +35,7 @@ public final class PutCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+
         try (StoreClient client = store.connect()) {
             PutResponse answer = client.write(
                     KVGrpc.getPutMethod(),
@@ -49,13 +44,8 @@ public final class PutCommand implements Callable<Integer> {
                             .setValue(ByteString.copyFromUtf8(value))
                             .setLease(leaseId)
                             .build());
-            if (store.json) {
-                JsonObject object = new JsonObject();
-                object.addProperty("revision", answer.getHeader().getRevision());
-                Printer.json(out, object);
-            } else {
-                out.println("revision " + answer.getHeader().getRevision());
-            }
+            long revision = answer.getHeader().getRevision();
+            store.output.print(new Fields().with("revision", revision), "revision " + revision);
             return ExitCode.OK;
         }
     }

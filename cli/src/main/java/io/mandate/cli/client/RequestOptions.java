@@ -3,6 +3,7 @@ package io.mandate.cli.client;
 import io.mandate.cli.command.Bounds;
 import io.mandate.cli.command.DurationConverter;
 import io.mandate.cli.command.EndpointOptions;
+import io.mandate.cli.command.Output;
 import io.mandate.store.etcd.EtcdOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +26,8 @@ class RequestOptions {
             description = "Timeout of one request over all endpoints that it tries (default: ${DEFAULT-VALUE}).")
     Duration timeout;
 
-    @Option(names = "--json", description = "Print JSON, one object per line.")
-    boolean json;
+    @Mixin
+    Output output;
 
     /** Connects to a group, or to group 0 if none is given. */
     final StoreClient connect(@Nullable Integer group) {

@@ -1,7 +1,7 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import io.mandate.cli.command.Fields;
 import io.mandate.cli.command.SettingException;
 import io.mandate.etcdapi.AuthGrpc;
 import io.mandate.etcdapi.AuthRoleAddRequest;
@@ -58,7 +58,7 @@ public final class RoleCommand {
     void get(
             @Mixin AuthRequests store,
             @Parameters(index = "0", paramLabel = "ROLE", description = "The role.") String role) {
-        store.print(
+        store.output.print(
                 store
                         .read(
                                 AuthGrpc.getRoleGetMethod(),
@@ -118,14 +118,13 @@ public final class RoleCommand {
                 "permission revoked from " + role);
     }
 
-    private static JsonObject describe(Permission permission) {
-        JsonObject object = new JsonObject();
-        object.addProperty("access", permission.getPermType().name().toLowerCase(Locale.ROOT));
-        object.addProperty(
-                "key", Bytes.owning(permission.getKey().toByteArray()).toString());
-        object.addProperty(
-                "end", Bytes.owning(permission.getRangeEnd().toByteArray()).toString());
-        return object;
+    private static Fields describe(Permission permission) {
+        return new Fields()
+                .with("access", permission.getPermType().name().toLowerCase(Locale.ROOT))
+                .with("key", Bytes.owning(permission.getKey().toByteArray()).toString())
+                .with(
+                        "end",
+                        Bytes.owning(permission.getRangeEnd().toByteArray()).toString());
     }
 
     enum Access {

@@ -1,9 +1,10 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import io.grpc.StatusRuntimeException;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
 import io.mandate.cli.command.NodeException;
+import io.mandate.cli.command.Progress;
 import io.mandate.cli.command.SettingException;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.SnapshotRequest;
@@ -49,12 +50,13 @@ public final class SaveCommand implements Callable<Integer> {
         }
         try (StoreClient client = store.connect(null)) {
             StoreClient.Member member = choose(client);
-            PrivateFiles.write(file, out -> receive(member, out));
-            JsonObject saved = new JsonObject();
-            saved.addProperty("saved", file.toString());
-            saved.addProperty("bytes", Files.size(file));
-            saved.addProperty("from", member.address());
-            Printer.objects(spec.commandLine().getOut(), store.json, List.of(saved));
+            try (Progress progress = new Progress(spec.commandLine().getErr())) {
+                PrivateFiles.write(file, out -> receive(member, out, progress));
+            }
+            store.output.print(List.of(new Fields()
+                    .with("saved", file.toString())
+                    .with("bytes", Files.size(file))
+                    .with("from", member.address())));
             return ExitCode.OK;
         } catch (IOException failed) {
             throw new NodeException("cannot save " + file + ": " + DiskFault.reason(failed));
@@ -75,15 +77,20 @@ public final class SaveCommand implements Callable<Integer> {
     }
 
     /** The last message is the digest of all before it. */
-    private static void receive(StoreClient.Member member, OutputStream out) throws IOException {
+    private static void receive(StoreClient.Member member, OutputStream out, Progress progress) throws IOException {
+        progress.waiting(member.address() + " takes the snapshot");
+        long received = 0;
         MessageDigest digest = Sha256.digest();
         byte[] last = new byte[0];
         Iterator<SnapshotResponse> parts =
                 MaintenanceGrpc.newBlockingStub(member.channel()).snapshot(SnapshotRequest.getDefaultInstance());
         while (parts.hasNext()) {
             digest.update(last);
-            last = parts.next().getBlob().toByteArray();
+            SnapshotResponse part = parts.next();
+            last = part.getBlob().toByteArray();
             out.write(last);
+            received += last.length;
+            progress.bytes("saving", received, received + part.getRemainingBytes());
         }
         if (!Arrays.equals(last, digest.digest())) {
             throw new IOException("what " + member.address() + " has sent does not match its checksum");

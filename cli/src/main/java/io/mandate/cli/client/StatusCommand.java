@@ -1,19 +1,19 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
 import io.mandate.cli.command.SettingException;
+import io.mandate.cli.command.Table;
 import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
 import io.mandate.store.etcd.EtcdSecurity;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,9 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code mandate status}. */
 @Command(
@@ -46,9 +44,6 @@ public final class StatusCommand implements Callable<Integer> {
     private static final Metadata.Key<String> GROUPS =
             Metadata.Key.of("mandate-groups", Metadata.ASCII_STRING_MARSHALLER);
 
-    @Spec
-    private CommandSpec spec;
-
     @Mixin
     private RequestOptions store;
 
@@ -60,7 +55,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        PrintWriter out = spec.commandLine().getOut();
+
         List<List<String>> rows = new ArrayList<>();
         boolean allAble = true;
         // An endpoint of each cluster that has answered, by the id of that.
@@ -68,22 +63,21 @@ public final class StatusCommand implements Callable<Integer> {
         try (StoreClient client = store.connect(onlyGroup)) {
             for (Map.Entry<String, ManagedChannel> endpoint : client.channels().entrySet()) {
                 try {
-                    allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows, clusters);
+                    allAble &= ask(endpoint.getKey(), endpoint.getValue(), rows, clusters);
                 } catch (StatusRuntimeException tokenRefused) {
                     // Without a leader each member has tokens of its own.
-                    allAble &= ask(endpoint.getKey(), endpoint.getValue(), out, rows, clusters);
+                    allAble &= ask(endpoint.getKey(), endpoint.getValue(), rows, clusters);
                 }
             }
         }
-        if (!store.json) {
+        if (store.output.isTable()) {
             // With a single group, the column would only raise questions.
             boolean several = rows.stream().map(row -> row.get(1)).distinct().count() > 1 || onlyGroup != null;
-            Printer.table(
-                    out,
+            store.output.write(Table.lines(
                     several ? HEADINGS : withoutGroup(HEADINGS),
                     several
                             ? rows
-                            : rows.stream().map(StatusCommand::withoutGroup).toList());
+                            : rows.stream().map(StatusCommand::withoutGroup).toList()));
         }
         if (clusters.size() > 1) {
             throw new StoreException(String.join(" and ", clusters.values())
@@ -102,12 +96,8 @@ public final class StatusCommand implements Callable<Integer> {
     /**
      * Requests the status of a member, of one group or of all; false if the member does not answer or has no leader.
      */
-    private boolean ask(
-            String endpoint,
-            ManagedChannel channel,
-            PrintWriter out,
-            List<List<String>> rows,
-            Map<Long, String> clusters) {
+    private boolean ask(String endpoint, ManagedChannel channel, List<List<String>> rows, Map<Long, String> clusters) {
+
         int group = onlyGroup == null ? 0 : onlyGroup;
         boolean able = true;
         try {
@@ -124,9 +114,7 @@ public final class StatusCommand implements Callable<Integer> {
                         .status(StatusRequest.getDefaultInstance());
                 groups = groups(answered.get());
                 clusters.putIfAbsent(status.getHeader().getClusterId(), endpoint);
-                if (store.json) {
-                    Printer.json(out, json(endpoint, group, groups, status));
-                }
+                store.output.print(fields(endpoint, group, groups, status));
                 rows.add(row(endpoint, group, status));
                 able &= status.getLeader() != 0;
                 group++;
@@ -141,12 +129,11 @@ public final class StatusCommand implements Callable<Integer> {
             }
             String why = failed.getStatus().getCode().toString();
             rows.add(List.of(endpoint, Integer.toString(group), "-", "-", "-", "-", "-", "-", why));
-            if (store.json) {
-                JsonObject object = new JsonObject();
-                object.addProperty("endpoint", endpoint);
-                object.addProperty("error", why);
-                Printer.json(out, object);
-            }
+            // In the column of the errors.
+            store.output.print(new Fields()
+                    .with("endpoint", endpoint)
+                    .absent(HEADINGS.size() - 2)
+                    .with("error", why));
             return false;
         }
     }
@@ -181,30 +168,20 @@ public final class StatusCommand implements Callable<Integer> {
                 Long.toString(status.getRaftTerm()),
                 Long.toString(status.getHeader().getRevision()),
                 Long.toString(status.getRaftAppliedIndex()),
-                bytes(status.getDbSize()),
+                Table.bytes(status.getDbSize()),
                 status.getErrorsCount() == 0 ? "-" : String.join("; ", status.getErrorsList()));
     }
 
-    private static JsonObject json(String endpoint, int group, int groups, StatusResponse status) {
-        JsonObject object = new JsonObject();
-        object.addProperty("endpoint", endpoint);
-        if (groups > 1) {
-            object.addProperty("group", group);
-        }
-        object.addProperty("member", Long.toHexString(status.getHeader().getMemberId()));
-        object.addProperty("role", role(status));
-        object.addProperty("term", status.getRaftTerm());
-        object.addProperty("revision", status.getHeader().getRevision());
-        object.addProperty("applied", status.getRaftAppliedIndex());
-        object.addProperty("dataBytes", status.getDbSize());
-        object.addProperty("errors", String.join("; ", status.getErrorsList()));
-        return object;
-    }
-
-    private static String bytes(long count) {
-        if (count < 10_000) {
-            return count + " B";
-        }
-        return count < 10_000_000 ? count / 1000 + " kB" : count / 1_000_000 + " MB";
+    private static Fields fields(String endpoint, int group, int groups, StatusResponse status) {
+        return new Fields()
+                .with("endpoint", endpoint)
+                .with("group", groups > 1 ? Integer.valueOf(group) : null)
+                .with("member", Long.toHexString(status.getHeader().getMemberId()))
+                .with("role", role(status))
+                .with("term", status.getRaftTerm())
+                .with("revision", status.getHeader().getRevision())
+                .with("applied", status.getRaftAppliedIndex())
+                .with("dataBytes", status.getDbSize())
+                .with("errors", String.join("; ", status.getErrorsList()));
     }
 }

@@ -1,9 +1,10 @@
 package io.mandate.cli.client;
 
-import com.google.gson.JsonObject;
 import io.mandate.cli.command.Bounds;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
 import io.mandate.etcdapi.Event;
+import io.mandate.etcdapi.KeyValue;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -62,23 +63,18 @@ public final class WatchCommand implements Callable<Integer> {
 
     /** Prints an event and returns whether to continue. */
     private boolean print(Event event) {
-        PrintWriter out = spec.commandLine().getOut();
+
         boolean put = event.getType() == Event.EventType.PUT;
-        if (store.json) {
-            JsonObject object = new JsonObject();
-            object.addProperty("type", event.getType().name());
-            object.add("kv", Printer.json(event.getKv()));
-            Printer.json(out, object);
-        } else {
-            out.printf(
-                    "%-8d %-6s %s%s%n",
-                    event.getKv().getModRevision(),
-                    put ? "put" : "delete",
-                    Printer.text(event.getKv().getKey()),
-                    put ? " = " + Printer.text(event.getKv().getValue()) : "");
-        }
+        KeyValue kv = event.getKv();
+        store.output.print(
+                new Fields().with("type", event.getType().name()).with("kv", KeyRows.fields(kv)),
+                String.format(
+                        "%-8d %-6s %s%s",
+                        kv.getModRevision(),
+                        put ? "put" : "delete",
+                        Fields.printable(kv.getKey()),
+                        put ? " = " + Fields.printable(kv.getValue()) : ""));
         printed++;
-        // When the output cannot be written, nobody reads it any more.
-        return printed < eventsMax && !out.checkError();
+        return printed < eventsMax && !store.output.isClosed();
     }
 }

@@ -1,7 +1,10 @@
 package io.mandate.cli.command;
 
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -20,6 +23,13 @@ public final class WrongValue {
             return Optional.empty();
         }
         String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+        if (argument.type().isEnum() && argument.converters().length == 0) {
+            List<String> words = Stream.of(argument.type().getEnumConstants())
+                    .map(word -> word.toString().toLowerCase(Locale.ROOT))
+                    .toList();
+            return Optional.of(name + " '" + refused.getValue() + "' must be one of " + String.join(", ", words)
+                    + Spelling.hint(refused.getValue(), words));
+        }
         if (NUMBERS.contains(argument.type()) && argument.converters().length == 0) {
             boolean isInt = argument.type() == int.class || argument.type() == Integer.class;
             return Optional.of(name + " '" + refused.getValue() + "' must be a whole number"

@@ -5,11 +5,10 @@ import java.io.PrintWriter;
 
 /** Prints the events of the demo with their times, and records whether every step held. Thread-safe. */
 final class Timeline {
-    private static final String CLEAR_LINE = "\r\u001b[K";
 
     private final PrintWriter out;
     private final long startNanos = System.nanoTime();
-    private final boolean terminal = Terminal.isOutput();
+    private final boolean terminal = Terminal.OUTPUT.isPresent();
     private boolean allHeld = true;
 
     Timeline(PrintWriter out) {
@@ -19,7 +18,7 @@ final class Timeline {
 
     synchronized void note(String format, Object... arguments) {
         if (terminal) {
-            out.print(CLEAR_LINE);
+            out.print(Terminal.CLEAR_LINE);
         }
         out.printf("%9.1f  %s%n", (System.nanoTime() - startNanos) / 1e6, String.format(format, arguments));
         out.flush();
@@ -33,7 +32,7 @@ final class Timeline {
     /** Shows the present state: on a terminal, until the next line replaces it; elsewhere not at all. */
     synchronized void live(String now) {
         if (terminal) {
-            out.printf("%s%9s  %s", CLEAR_LINE, "", now);
+            out.printf("%s%9s  %s", Terminal.CLEAR_LINE, "", now);
             out.flush();
         }
     }

@@ -1,10 +1,13 @@
 package io.mandate.cli.election;
 
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
+import io.mandate.cli.command.Progress;
 import io.mandate.cli.command.SettingException;
+import io.mandate.cli.command.Terminal;
 import io.mandate.election.partition.PartitionState;
 import io.mandate.election.partition.WorkloadState;
-import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -34,6 +37,9 @@ public final class DrainCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
+    private Output output;
+
+    @Mixin
     private ElectionStoreOptions store;
 
     @Option(names = "--of", paramLabel = "NAME", required = true, description = "The workload's name.")
@@ -49,6 +55,7 @@ public final class DrainCommand implements Callable<Integer> {
     private String member;
 
     private long owned = -1;
+    private long ownedMax;
 
     @Override
     public Integer call() throws Exception {
@@ -67,7 +74,12 @@ public final class DrainCommand implements Callable<Integer> {
                 Workload.done(workload.control().drain(member));
             }
             if (wait) {
-                workload.follow(() -> goOnWaiting(workload.state(false)));
+                ownedMax = ownedIn(state);
+                try (Progress progress = new Progress(spec.commandLine().getErr())) {
+                    workload.follow(() -> goOnWaiting(ownedIn(workload.state(false)), progress));
+                }
+            } else {
+                output.print(fields(ownedIn(state)));
             }
             return ExitCode.OK;
         } catch (Workload.UnknownException unknown) {
@@ -76,17 +88,30 @@ public final class DrainCommand implements Callable<Integer> {
         }
     }
 
-    private boolean goOnWaiting(WorkloadState state) {
-        long now = state.partitions().stream()
+    private Fields fields(long partitions) {
+        return new Fields()
+                .with("workload", name)
+                .with("member", member)
+                .with("draining", !undo)
+                .with("owned", partitions);
+    }
+
+    private long ownedIn(WorkloadState state) {
+        return state.partitions().stream()
                 .map(PartitionState::owner)
                 .filter(owner -> owner.equals(Optional.of(member)))
                 .count();
-        if (now != owned) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.printf("%s owns %d partitions of %s%n", member, now, name);
-            out.flush();
-            owned = now;
+    }
+
+    private boolean goOnWaiting(long now, Progress progress) {
+        // A person who sees the progress needs only the last line.
+        if (now != owned && (now == 0 || !output.isTable() || !Terminal.ERROR.isPresent())) {
+            progress.clear();
+            output.print(fields(now), member + " owns " + now + " partitions of " + name);
         }
+        owned = now;
+        ownedMax = Math.max(ownedMax, now);
+        progress.count("draining", ownedMax - now, ownedMax, "partitions");
         return now > 0;
     }
 }

@@ -1,19 +1,18 @@
 package io.mandate.cli.election;
 
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
-import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code mandate elect}. */
 @Command(
@@ -21,8 +20,8 @@ import picocli.CommandLine.Spec;
         description = "Campaign and lead until interrupted; print a line when a term begins and when it ends.",
         mixinStandardHelpOptions = true)
 public final class ElectCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
+    @Mixin
+    private Output output;
 
     @Mixin
     private CandidateOptions candidate;
@@ -32,7 +31,7 @@ public final class ElectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        PrintWriter out = spec.commandLine().getOut();
+
         try (OpenStore open = candidate.store.open(name);
                 Election election = candidate.join(open, name, ElectionBuilder::join)) {
             while (true) {
@@ -42,14 +41,17 @@ public final class ElectCommand implements Callable<Integer> {
                 }
                 try (Leadership leadership = led.get()) {
                     Term term = leadership.term();
-                    out.printf("leading %s token %d%n", name, term.token());
-                    out.flush();
+                    output.print(
+                            fields(true).with("token", term.token()), "leading " + name + " token " + term.token());
                     CompletableFuture.anyOf(term.ended(), term.resignRequested())
                             .get();
                 }
-                out.printf("not leading %s%n", name);
-                out.flush();
+                output.print(fields(false).absent(1), "not leading " + name);
             }
         }
+    }
+
+    private Fields fields(boolean leading) {
+        return new Fields().with("election", name).with("leading", leading);
     }
 }

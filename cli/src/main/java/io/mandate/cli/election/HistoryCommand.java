@@ -1,20 +1,21 @@
 package io.mandate.cli.election;
 
-import com.google.gson.JsonObject;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
+import io.mandate.cli.command.Table;
 import io.mandate.election.TermRecord;
 import io.mandate.election.internal.history.TermHistory;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -33,15 +34,15 @@ public final class HistoryCommand implements Callable<Integer> {
     @Mixin
     private ElectionStoreOptions store;
 
-    @Option(names = "--json", description = "Print JSON, one object per line.")
-    private boolean json;
+    @Mixin
+    private Output output;
 
     @Parameters(paramLabel = "NAME", description = "The election's name.")
     private String name;
 
     @Override
     public Integer call() throws Exception {
-        PrintWriter out = spec.commandLine().getOut();
+
         try (OpenStore open = store.open(name)) {
             List<TermRecord> terms =
                     TermHistory.read(open.store(), name).toCompletableFuture().get();
@@ -49,26 +50,25 @@ public final class HistoryCommand implements Callable<Integer> {
                 spec.commandLine().getErr().println("mandate: election " + name + " has no history in this store");
                 return ExitCode.NO;
             }
-            if (!json) {
-                out.printf("%-10s %-24s %-24s %-10s %s%n", "TOKEN", "CANDIDATE", "FROM", "FOR", "ENDED");
-            }
-            for (int i = 0; i < terms.size(); i++) {
-                out.println(json ? json(terms.get(i)) : line(terms.get(i), i == 0));
-            }
-            out.flush();
+            output.print(
+                    terms.stream().map(HistoryCommand::fields).toList(),
+                    () -> Table.lines(
+                            List.of("TOKEN", "CANDIDATE", "FROM", "FOR", "ENDED"),
+                            IntStream.range(0, terms.size())
+                                    .mapToObj(i -> row(terms.get(i), i == 0))
+                                    .toList()));
             return ExitCode.OK;
         }
     }
 
-    private static String line(TermRecord term, boolean latest) {
+    private static List<String> row(TermRecord term, boolean latest) {
         // A leader that was killed could not record the end of its term.
         String ended =
                 term.why().map(why -> why.name().toLowerCase(Locale.ROOT)).orElse(latest ? "-" : "unheard");
-        return String.format(
-                "%-10d %-24s %-24s %-10s %s",
-                term.token(),
-                term.candidate(),
-                term.from().truncatedTo(ChronoUnit.MILLIS),
+        return List.of(
+                Long.toString(term.token()),
+                Fields.printable(term.candidate()),
+                term.from().truncatedTo(ChronoUnit.MILLIS).toString(),
                 term.to().map(to -> length(term.from(), to)).orElse("-"),
                 ended);
     }
@@ -80,13 +80,16 @@ public final class HistoryCommand implements Callable<Integer> {
                 : length.toMillis() / 1000.0 + "s";
     }
 
-    private static JsonObject json(TermRecord term) {
-        JsonObject object = new JsonObject();
-        object.addProperty("token", term.token());
-        object.addProperty("candidate", term.candidate());
-        object.addProperty("from", term.from().toString());
-        term.to().ifPresent(to -> object.addProperty("to", to.toString()));
-        term.why().ifPresent(why -> object.addProperty("why", why.name().toLowerCase(Locale.ROOT)));
-        return object;
+    private static Fields fields(TermRecord term) {
+        return new Fields()
+                .with("token", term.token())
+                .with("candidate", term.candidate())
+                .with("from", term.from().toString())
+                .with("to", term.to().map(Instant::toString).orElse(null))
+                .with(
+                        "why",
+                        term.why()
+                                .map(why -> why.name().toLowerCase(Locale.ROOT))
+                                .orElse(null));
     }
 }

@@ -1,21 +1,19 @@
 package io.mandate.cli.election;
 
-import com.google.gson.JsonObject;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
 import io.mandate.cli.command.SettingException;
 import io.mandate.election.Election;
 import io.mandate.election.Leader;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code mandate leader}. */
 @Command(
@@ -26,17 +24,14 @@ public final class LeaderCommand implements Callable<Integer> {
     /** An observer has no lease; this only determines how often it polls. */
     private static final Duration OBSERVER_TTL = Duration.ofSeconds(2);
 
-    @Spec
-    private CommandSpec spec;
-
     @Mixin
     private ElectionStoreOptions store;
 
     @Option(names = "--watch", description = "Continue, and print the leader whenever it changes.")
     private boolean watch;
 
-    @Option(names = "--json", description = "Print JSON, one object per line.")
-    private boolean json;
+    @Mixin
+    private Output output;
 
     @Parameters(paramLabel = "NAME", description = "The election's name.")
     private String name;
@@ -69,19 +64,12 @@ public final class LeaderCommand implements Callable<Integer> {
     }
 
     private void print(Optional<Leader> leader) {
-        PrintWriter out = spec.commandLine().getOut();
-        if (json) {
-            JsonObject object = new JsonObject();
-            object.addProperty("election", name);
-            leader.ifPresent(leads -> {
-                object.addProperty("leader", leads.candidate());
-                object.addProperty("token", leads.token());
-            });
-            out.println(object);
-        } else {
-            out.println(leader.map(leads -> leads.candidate() + " token " + leads.token())
-                    .orElse("nobody"));
-        }
-        out.flush();
+        output.print(
+                new Fields()
+                        .with("election", name)
+                        .with("leader", leader.map(Leader::candidate).orElse(null))
+                        .with("token", leader.map(Leader::token).orElse(null)),
+                leader.map(leads -> leads.candidate() + " token " + leads.token())
+                        .orElse("nobody"));
     }
 }

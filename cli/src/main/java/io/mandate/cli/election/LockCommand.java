@@ -2,12 +2,13 @@ package io.mandate.cli.election;
 
 import io.mandate.cli.command.DurationConverter;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
 import io.mandate.election.CandidateClosedException;
 import io.mandate.election.DistributedLock;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.LockHandle;
 import io.mandate.election.Term;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,9 @@ import picocli.CommandLine.Spec;
 public final class LockCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
+
+    @Mixin
+    private Output output;
 
     @Mixin
     private CandidateOptions candidate;
@@ -98,9 +102,9 @@ public final class LockCommand implements Callable<Integer> {
     }
 
     private int hold(Term term) throws Exception {
-        PrintWriter out = spec.commandLine().getOut();
-        out.printf("locked %s token %d%n", name, term.token());
-        out.flush();
+        output.print(
+                new Fields().with("lock", name).with("token", term.token()),
+                "locked " + name + " token " + term.token());
         CompletableFuture.anyOf(term.ended(), term.resignRequested()).get();
         if (term.resignRequested().isDone()) {
             return ExitCode.OK;

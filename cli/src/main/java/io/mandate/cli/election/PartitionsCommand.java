@@ -1,11 +1,11 @@
 package io.mandate.cli.election;
 
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Output;
 import io.mandate.cli.command.SettingException;
 import io.mandate.cli.command.Terminal;
 import io.mandate.election.partition.PartitionAdmin;
 import io.mandate.election.partition.WorkloadState;
-import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +35,12 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 public final class PartitionsCommand implements Callable<Integer> {
-    private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
     @Spec
     private CommandSpec spec;
+
+    @Mixin
+    private Output output;
 
     @Mixin
     private ElectionStoreOptions store;
@@ -127,16 +129,15 @@ public final class PartitionsCommand implements Callable<Integer> {
 
     /** Prints what changed since the last call; a terminal shows only the latest state. */
     private boolean show(Workload workload) throws Exception {
-        List<String> lines = WorkloadTable.lines(workload.state(all), all);
+        WorkloadState state = workload.state(all);
+        List<String> lines = output.lines(WorkloadFields.of(state, all), () -> WorkloadTable.lines(state, all));
         if (!lines.equals(shown)) {
-            PrintWriter out = spec.commandLine().getOut();
-            if (watch && Terminal.isOutput()) {
-                out.print(CLEAR_SCREEN);
+            if (watch && output.isTable() && Terminal.OUTPUT.isPresent()) {
+                spec.commandLine().getOut().print(Terminal.CLEAR_SCREEN);
             }
-            lines.forEach(out::println);
-            out.flush();
+            output.write(lines);
             shown = lines;
         }
-        return true;
+        return !output.isClosed();
     }
 }

@@ -2,6 +2,8 @@ package io.mandate.cli.election;
 
 import io.mandate.cli.command.DurationConverter;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
+import io.mandate.cli.command.Output;
 import io.mandate.cli.command.SettingException;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseGrant;
@@ -9,9 +11,9 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Stores;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -19,10 +21,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code mandate store check}. */
 @Command(
@@ -37,8 +37,8 @@ final class StoreCheckCommand implements Callable<Integer> {
     private static final int SAMPLES = 20;
     private static final long SECONDS_PER_DAY = 86_400;
 
-    @Spec
-    private CommandSpec spec;
+    @Mixin
+    private Output output;
 
     @Mixin
     private RequestTimeout timeout;
@@ -61,6 +61,9 @@ final class StoreCheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "ADDRESS", description = "The store, such as etcd://localhost:2379.")
     private String address;
 
+    /** For scripts, which get one line at the end. People get each finding at once. */
+    private final Fields result = new Fields();
+
     @Override
     public Integer call() throws Exception {
         if (candidates < 1) {
@@ -70,10 +73,14 @@ final class StoreCheckCommand implements Callable<Integer> {
         try (LeaseStore store = open()) {
             StoreGuarantees guarantees = store.guarantees();
             print("store", guarantees.store());
+            result.with("store", guarantees.store())
+                    .with("expiry", guarantees.expiry().name().toLowerCase(Locale.ROOT))
+                    .with("ttlMillisMin", guarantees.ttlMillisMin());
             try {
                 guarantees.requireElectable(ttl.toMillis());
             } catch (IllegalArgumentException unsafe) {
-                print("elections", "refuse it: " + unsafe.getMessage());
+                result.absent(2); // not measured
+                refuse("refuse it: " + unsafe.getMessage());
                 return ExitCode.NO;
             }
             print("leases", describe(guarantees));
@@ -91,6 +98,9 @@ final class StoreCheckCommand implements Callable<Integer> {
                             perSecond * SECONDS_PER_DAY,
                             candidates,
                             ttl.toString().substring(2).toLowerCase(Locale.ROOT)));
+            output.print(result.with("requestsPerSecond", Fields.rounded(perSecond, 1))
+                    .with("electable", true)
+                    .absent(1));
             return ExitCode.OK;
         } catch (IllegalArgumentException refused) {
             throw new SettingException(String.valueOf(refused.getMessage()));
@@ -107,10 +117,8 @@ final class StoreCheckCommand implements Callable<Integer> {
     private boolean keepsConditions() throws Exception {
         int winners = WriteRaces.winners(this::open);
         if (winners > 1) {
-            print(
-                    "elections",
-                    "would have several leaders: " + winners + " of " + WriteRaces.CLIENTS
-                            + " clients have replaced 1 version; use another store");
+            refuse("would have several leaders: " + winners + " of " + WriteRaces.CLIENTS
+                    + " clients have replaced 1 version; use another store");
             return false;
         }
         print("writes", "1 of " + WriteRaces.CLIENTS + " clients won each of " + WriteRaces.RACES + " races");
@@ -139,6 +147,8 @@ final class StoreCheckCommand implements Callable<Integer> {
             version = written instanceof CasResult.Written now ? now.entry().version() : 0;
         }
         answer(store.revoke(lease.leaseId()));
+        result.with("readMillis", Fields.rounded(median(reads), 1))
+                .with("writeMillis", Fields.rounded(median(writes), 1));
         print(
                 "latency",
                 String.format(
@@ -159,8 +169,11 @@ final class StoreCheckCommand implements Callable<Integer> {
     }
 
     private void print(String what, String text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.printf("%-10s %s%n", what, text);
-        out.flush();
+        output.print(List.of(), () -> List.of(String.format("%-10s %s", what, text)));
+    }
+
+    private void refuse(String reason) {
+        print("elections", reason);
+        output.print(result.absent(1).with("electable", false).with("reason", "elections " + reason));
     }
 }

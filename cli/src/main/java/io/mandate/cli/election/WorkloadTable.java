@@ -72,12 +72,8 @@ final class WorkloadTable {
 
     /** The numbers of partitions that are owned as planned, moving, and without owner. */
     static String summary(WorkloadState state) {
-        long owned = state.partitions().stream()
-                .filter(partition -> partition.owner().isPresent())
-                .count();
-        long moving = state.partitions().stream()
-                .filter(partition -> partition.owner().isPresent() && partition.isMoving())
-                .count();
+        long owned = WorkloadFields.owned(state);
+        long moving = WorkloadFields.moving(state);
         return String.format(
                 "%s: %d partitions, %d owned, %d moving, %d unowned; %d members; rebalancing %s",
                 state.workload(),

@@ -4,8 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.mandate.cli.command.Bounds;
 import io.mandate.cli.command.ExitCode;
+import io.mandate.cli.command.Fields;
 import io.mandate.cli.command.Logging;
 import io.mandate.cli.command.NodeException;
+import io.mandate.cli.command.Output;
+import io.mandate.cli.command.Progress;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.backup.BackupFile;
@@ -14,8 +17,8 @@ import io.mandate.server.files.DiskFault;
 import io.mandate.server.log.FailedLogException;
 import io.mandate.server.raft.IdentityException;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -43,6 +46,9 @@ import picocli.CommandLine.Spec;
 final class RestoreCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
+
+    @Mixin
+    private Output output;
 
     @Parameters(paramLabel = "FILE", description = "The snapshot.")
     private Path file;
@@ -76,19 +82,16 @@ final class RestoreCommand implements Callable<Integer> {
                 markCompacted,
                 keepLeases);
         InitialCluster cluster = member.toCluster(null);
-        try {
-            BackupFile backup = BackupFile.open(file);
-            long clusterId =
-                    Restore.fromBackup(backup, recovery, cluster.stopped(member.dataDirectory(), backup.groups()));
-            PrintWriter out = spec.commandLine().getOut();
-            out.println("restored the data of " + backup.taken() + " for cluster " + Long.toHexString(clusterId)
-                    + "; every member must print this id. Start it with your other settings and:");
-            out.println("mandate server --name " + cluster.name() + " --data-dir " + member.dataDirectory()
-                    + " --listen-peer-urls " + cluster.peerUrls().get(cluster.name()) + " --initial-cluster "
-                    + new TreeMap<>(cluster.peerUrls())
-                            .entrySet().stream().map(Object::toString).collect(Collectors.joining(","))
-                    + " --initial-cluster-token " + cluster.token() + " --groups " + backup.groups());
-            out.flush();
+        try (Progress progress = new Progress(spec.commandLine().getErr())) {
+            long size = Files.size(file);
+            BackupFile backup = BackupFile.open(file, read -> progress.bytes("checking", read, size));
+            long clusterId = Restore.fromBackup(
+                    backup,
+                    recovery,
+                    cluster.stopped(member.dataDirectory(), backup.groups()),
+                    read -> progress.bytes("restoring", read, size));
+            progress.clear();
+            print(backup, Long.toHexString(clusterId), cluster);
             return ExitCode.OK;
         } catch (IOException failed) {
             throw new NodeException("cannot restore: " + DiskFault.reason(failed));
@@ -97,5 +100,25 @@ final class RestoreCommand implements Callable<Integer> {
         } catch (IdentityException | FailedLogException refused) {
             throw new NodeException(String.valueOf(refused.getMessage()));
         }
+    }
+
+    private void print(BackupFile backup, String clusterId, InitialCluster cluster) {
+        String members = new TreeMap<>(cluster.peerUrls())
+                .entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
+        output.print(
+                new Fields()
+                        .with("taken", backup.taken().toString())
+                        .with("cluster", clusterId)
+                        .with("name", cluster.name())
+                        .with("dataDir", member.dataDirectory().toString())
+                        .with("initialCluster", members)
+                        .with("initialClusterToken", cluster.token())
+                        .with("groups", backup.groups()),
+                "restored the data of " + backup.taken() + " for cluster " + clusterId
+                        + "; every member must print this id. Start it with your other settings and:",
+                "mandate server --name " + cluster.name() + " --data-dir " + member.dataDirectory()
+                        + " --listen-peer-urls " + cluster.peerUrls().get(cluster.name()) + " --initial-cluster "
+                        + members
+                        + " --initial-cluster-token " + cluster.token() + " --groups " + backup.groups());
     }
 }

@@ -36,4 +36,31 @@ class WrongValueTest {
                 .doesNotContain("after --");
         assertThat(refusal("put k -v")).contains("no option '-v'", "after --");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "gte k, get",
+        "stauts, status",
+        "delete k, del",
+        "lease grnat 5s, grant",
+        "help, --help",
+        "get k --endpoint=a:1, --endpoints",
+        "get --prefx, --prefix",
+        "get k -json, --json",
+        "get k -o jsno, json"
+    })
+    void aMistypedWordGetsTheOneThatWasMeant(String line, String meant) {
+        assertThat(refusal(line).lines()).first().asString().endsWith("; did you mean '" + meant + "'?");
+    }
+
+    @Test
+    void nothingFarOrHiddenIsSuggestedAndNoValueIsRepeated() {
+        assertThat(refusal("frobnicate") + refusal("manaul")).doesNotContain("did you mean");
+        assertThat(refusal("get k --pasword=secret")).doesNotContain("secret");
+    }
+
+    @Test
+    void twoFormatsAreRefused() {
+        assertThat(refusal("get k --json -o simple")).contains("two formats");
+    }
 }

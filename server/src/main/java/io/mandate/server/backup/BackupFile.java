@@ -15,6 +15,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -32,13 +33,18 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
      * @throws IOException if it cannot be read, is no backup, or is damaged; the message says which
      */
     public static BackupFile open(Path file) throws IOException {
+        return open(file, read -> {});
+    }
+
+    /** As {@link #open(Path)}, and reports how many bytes have been read. */
+    public static BackupFile open(Path file, LongConsumer progress) throws IOException {
         try (DataInputStream in = stream(file)) {
             if (Files.size(file) < HEADER_BYTES + Sha256.BYTES || in.readLong() != Backup.MAGIC) {
                 throw new IOException(
                         file + " is no snapshot of Mandate. If it is one of etcd, restore it with etcdutl,"
                                 + " start that etcd, and use 'mandate copy'");
             }
-            String digest = verifiedDigest(file);
+            String digest = verifiedDigest(file, progress);
             int version = in.readInt();
             if (version != Backup.VERSION) {
                 throw new IOException(
@@ -48,10 +54,12 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
         }
     }
 
-    private static String verifiedDigest(Path file) throws IOException {
+    private static String verifiedDigest(Path file, LongConsumer progress) throws IOException {
         MessageDigest digest = Sha256.digest();
         try (DataInputStream in = stream(file)) {
-            for (long left = Files.size(file) - Sha256.BYTES; left > 0; left -= READ_BYTES) {
+            long size = Files.size(file);
+            for (long left = size - Sha256.BYTES; left > 0; left -= READ_BYTES) {
+                progress.accept(size - left);
                 digest.update(in.readNBytes((int) Math.min(left, READ_BYTES)));
             }
             byte[] sum = digest.digest();
@@ -68,12 +76,19 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
 
     /** Loads the keyspaces into memory, one after the other, and passes each with the number of its group. */
     public void forEachGroup(ObjIntConsumer<Keyspace> action) throws IOException {
+        forEachGroup(read -> {}, action);
+    }
+
+    void forEachGroup(LongConsumer progress, ObjIntConsumer<Keyspace> action) throws IOException {
+        long read = HEADER_BYTES;
         try (DataInputStream in = stream(file)) {
             in.skipNBytes(HEADER_BYTES);
             for (int group = 0; group < groups; group++) {
                 KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
                 for (int length = in.readInt(); length > 0; length = in.readInt()) {
                     reader.accept(ByteBuffer.wrap(in.readNBytes(length)));
+                    read += Integer.BYTES + (long) length;
+                    progress.accept(read);
                 }
                 action.accept(Keyspace.restore(reader), group);
             }

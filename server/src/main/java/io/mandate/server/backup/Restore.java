@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,22 +33,25 @@ public final class Restore {
      * Restores one member. The ids follow from the members, the file and the recovery: members that were restored in
      * different ways refuse each other, and so do those of the lost cluster. Returns the id of the cluster.
      *
+     * @param progress is told how many bytes of the file have been read
      * @throws IdentityException if the directory is in use, or has the data of a node
      */
-    public static long fromBackup(BackupFile backup, Recovery recovery, ReplicaOptions member) throws IOException {
+    public static long fromBackup(BackupFile backup, Recovery recovery, ReplicaOptions member, LongConsumer progress)
+            throws IOException {
         try (StoppedNode node = StoppedNode.lock(member)) {
             node.requireNoData();
-            long clusterId = write(backup, recovery, node);
+            long clusterId = write(backup, recovery, node, progress);
             node.finishRestore();
             return clusterId;
         }
     }
 
-    private static long write(BackupFile backup, Recovery recovery, StoppedNode node) throws IOException {
+    private static long write(BackupFile backup, Recovery recovery, StoppedNode node, LongConsumer progress)
+            throws IOException {
         long clusterId = node.beginRestore(
                 backup.digest() + " " + recovery.bump() + " " + recovery.markCompacted() + " " + recovery.keepLeases());
         AtomicLong fence = new AtomicLong();
-        backup.forEachGroup((keyspace, group) -> {
+        backup.forEachGroup(progress, (keyspace, group) -> {
             if (group == 0 && keyspace.auth().isEnabled()) {
                 fence.set(keyspace.auth().version());
             }
@@ -82,7 +86,7 @@ public final class Restore {
                     PrivateFiles.write(file, backup::writeTo);
                 }
             }
-            long clusterId = write(BackupFile.open(file), Recovery.SAFE, node);
+            long clusterId = write(BackupFile.open(file), Recovery.SAFE, node, read -> {});
             PrivateFiles.write(forced, out -> {});
             node.finishRestore();
             LOG.warn("new-cluster-forced cluster={} earlier-data={}", Long.toHexString(clusterId), file);

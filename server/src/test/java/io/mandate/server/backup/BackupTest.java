@@ -86,15 +86,15 @@ class BackupTest {
         ReplicaOptions member = member("data");
         byte[] whole = Files.readAllBytes(backup.file());
         Files.write(backup.file(), Arrays.copyOf(whole, 100));
-        assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member))
+        assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member, read -> {}))
                 .isInstanceOf(IOException.class);
         assertThatThrownBy(() -> new RaftHost(member)).hasMessageContaining("was interrupted");
 
         Files.write(backup.file(), whole);
-        long cluster = Restore.fromBackup(backup, Recovery.SAFE, member);
-        assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member))
+        long cluster = Restore.fromBackup(backup, Recovery.SAFE, member, read -> {});
+        assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member, read -> {}))
                 .hasMessageContaining("is not empty");
-        assertThat(Restore.fromBackup(backup, new Recovery(0, false, false), member("other")))
+        assertThat(Restore.fromBackup(backup, new Recovery(0, false, false), member("other"), read -> {}))
                 .isNotIn(cluster, 7L);
         try (RaftHost host = new RaftHost(member)) {
             host.start();
