@@ -145,6 +145,11 @@ public final class Keyspace {
         return state.lease(leaseId);
     }
 
+    /** The number of leases. */
+    public int leaseCount() {
+        return state.leaseCount();
+    }
+
     /** All leases, in no particular order. */
     public List<Lease> leases() {
         return state.leases();

@@ -29,6 +29,12 @@ final class EtcdMetrics {
         metrics.counter("mandate_audit_dropped_total", "Lines that the audit log could not take.", Labels.NONE, () ->
                 (double) api.auditLinesDropped());
         etcd.addServer(host);
+        metrics.gauge(
+                "mandate_elections",
+                "Elections, locks and partitions that have a candidate, as counted after an earlier scrape.",
+                Labels.NONE,
+                new ElectionCount(() ->
+                        host.replicas().stream().map(RaftReplica::keyspace).toList()));
         for (RaftReplica replica : host.replicas()) {
             int number = replica.group();
             // A single group needs no label, and etcd has none.
@@ -36,6 +42,7 @@ final class EtcdMetrics {
             etcd.addGroup(replica, host.members(), api.groupQuotaBytes(), labels);
             etcd.addData(replica, groups.get(number), api.reads(number), labels);
             etcd.addLeases(replica, groups.get(number), labels);
+            etcd.addOwn(replica, labels);
         }
         ProcessMetrics.addTo(etcd.metrics);
     }
@@ -211,5 +218,19 @@ final class EtcdMetrics {
                 group.keeper()::renewed);
         metrics.histogram(
                 "etcd_debugging_lease_ttl_total", "Times to live granted, in seconds.", labels, meters.leaseSeconds());
+    }
+
+    /** What etcd has no name for. */
+    private void addOwn(RaftReplica replica, Labels labels) {
+        metrics.gauge(
+                "mandate_leases",
+                "Leases that exist.",
+                labels,
+                () -> replica.keyspace().leaseCount());
+        metrics.histogram(
+                "mandate_proposal_duration_seconds",
+                "Durations of the oldest write of each batch, from its arrival at this node to its outcome.",
+                labels,
+                replica.proposalDurations());
     }
 }

@@ -114,6 +114,11 @@ public final class State {
         return Optional.ofNullable(leases.get(leaseId)).map(LeaseEntry::toLease);
     }
 
+    /** The number of leases. */
+    public int leaseCount() {
+        return leases.size();
+    }
+
     /** All leases, in no particular order. */
     public List<Lease> leases() {
         List<Lease> all = new ArrayList<>(leases.size());

@@ -15,6 +15,9 @@ final class Proposal {
     final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private final PendingProposals pending;
 
+    /** Whether its duration is measured; used on the loop only. */
+    boolean timed;
+
     Proposal(Request request, int bytes, long deadlineNanos, PendingProposals pending) {
         this.request = request;
         this.bytes = bytes;

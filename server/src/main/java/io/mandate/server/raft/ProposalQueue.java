@@ -3,6 +3,7 @@ package io.mandate.server.raft;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.raft.Position;
+import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.ReplicationException.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,6 +35,9 @@ final class ProposalQueue {
     /** In the order of their indexes. */
     private final Deque<Appended> appended = new ArrayDeque<>();
 
+    /** From 0.1 ms to 13 s. */
+    private final Histogram durations = Histogram.exponential(0.0001, 2, 18);
+
     private volatile boolean stopped;
 
     /** @param nanoTime the loop's clock */
@@ -45,6 +49,10 @@ final class ProposalQueue {
 
     int pending() {
         return pending.count();
+    }
+
+    Histogram durations() {
+        return durations;
     }
 
     long failed() {
@@ -101,7 +109,21 @@ final class ProposalQueue {
                 bytes += next.bytes;
             }
         }
-        return packed.isEmpty() ? Optional.empty() : Optional.of(RequestBatch.of(packed, version));
+        if (packed.isEmpty()) {
+            return Optional.empty();
+        }
+        time(packed.get(0));
+        return Optional.of(RequestBatch.of(packed, version));
+    }
+
+    /** Only the oldest request of a batch is measured, so the cost does not grow with the load. */
+    private void time(Proposal oldest) {
+        if (!oldest.timed) {
+            oldest.timed = true;
+            long startNanos = oldest.deadlineNanos - settings.requestTimeoutMillis() * 1_000_000;
+            oldest.outcome.whenComplete(
+                    (outcome, failure) -> durations.observeNanos(nanoTime.getAsLong() - startNanos));
+        }
     }
 
     private void takeAdded() {

@@ -19,6 +19,7 @@ import io.mandate.raft.TermStart;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
+import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.Replica.LeaderCall;
 import io.mandate.server.raft.ReplicationException.Kind;
 import io.mandate.server.raft.transport.PeerNetwork;
@@ -146,6 +147,11 @@ public final class RaftReplica implements Replica {
     /** The linearizable reads that failed because no majority responded. */
     public long failedReads() {
         return reads.failed();
+    }
+
+    /** From the proposal of the oldest request of each batch to its outcome, in seconds. */
+    public Histogram proposalDurations() {
+        return queue.durations();
     }
 
     public long failedProposals() {

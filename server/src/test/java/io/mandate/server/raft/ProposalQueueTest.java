@@ -9,11 +9,14 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.raft.Position;
+import io.mandate.server.meter.Labels;
+import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.transport.PeerVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class ProposalQueueTest {
@@ -166,5 +169,20 @@ class ProposalQueueTest {
         assertFailed(before, ReplicationException.Kind.STOPPED, "stopping");
         assertFailed(propose(put(1)), ReplicationException.Kind.STOPPED, "stopping");
         assertThat(queue.pending()).isZero();
+    }
+
+    @Test
+    void theOldestRequestOfABatchIsTimedOnce() {
+        AtomicLong nanos = new AtomicLong(7);
+        ProposalQueue timed = new ProposalQueue(RaftSettings.DEFAULT, nanos::get);
+        for (int i = 0; i < 3; i++) {
+            timed.propose(put(1), RequestCodec.size(put(1)));
+            nanos.addAndGet(1_000_000);
+        }
+        timed.putBack(timed.next(VERSION).orElseThrow());
+        ProposalQueue.fail(timed.next(VERSION).orElseThrow(), ReplicationException.stopping());
+        TextMetrics metrics = new TextMetrics();
+        metrics.histogram("seconds", "", Labels.NONE, timed.durations());
+        assertThat(metrics.text()).endsWith("seconds_sum 0.003\nseconds_count 1\n");
     }
 }
