@@ -10,6 +10,7 @@ import io.mandate.cli.client.MemberCommand;
 import io.mandate.cli.client.PutCommand;
 import io.mandate.cli.client.RoleCommand;
 import io.mandate.cli.client.StatusCommand;
+import io.mandate.cli.client.TopCommand;
 import io.mandate.cli.client.UserCommand;
 import io.mandate.cli.client.WatchCommand;
 import io.mandate.cli.command.ExitCode;
@@ -134,6 +135,7 @@ public final class Main implements Runnable {
         commands.put("lease", LeaseCommand.class);
         commands.put("member", MemberCommand.class);
         commands.put("status", StatusCommand.class);
+        commands.put("top", TopCommand.class);
         commands.put("auth", AuthCommand.class);
         commands.put("user", UserCommand.class);
         commands.put("role", RoleCommand.class);

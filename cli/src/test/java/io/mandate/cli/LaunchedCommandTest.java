@@ -210,4 +210,19 @@ class LaunchedCommandTest {
         assertThat(outcome.out().replaceAll("\\d+", "N").replace('"', '\'').lines())
                 .containsExactly("{'election':'printed','leading':true,'token':N}", "{'lock':'printed','token':N}");
     }
+
+    @Test
+    void topFitsTheTerminalEndsWithAKeyAndLeavesItsModesAsTheyWere() throws Exception {
+        ShellScript.require("zsh");
+        ShellScript.Outcome shown = run(Map.of("TERM", "xterm"), """
+                export TOP="stty rows 24 cols 40; stty -g >before; $mandate top $endpoints; stty -g >after"
+                zsh -fc 'zmodload zsh/zpty; zpty top sh -c ${(q)TOP}; zpty -r top frame "*CHANGES*"
+                    print -r $frame; zpty -wn top q; zpty -r top' || true
+                cmp before after
+                """);
+        assertThat(shown.exitCode()).as(shown.err()).isZero();
+        assertThat(shown.out().replaceAll("\u001b\\[\\d*[A-Za-z]", "").lines())
+                .allMatch(line -> line.length() <= 40)
+                .anyMatch(line -> line.startsWith("NODE"));
+    }
 }

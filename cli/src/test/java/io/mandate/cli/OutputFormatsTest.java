@@ -97,11 +97,11 @@ class OutputFormatsTest {
             $ leader e AT
             {'election':'e'}
             e|-|-
-            $ store check URL --timeout 30s
+            $ store check etcd://HOST --timeout 30s
             {'store':'*','expiry':'store','ttlMillisMin':100,'readMillis':*,'writeMillis':*,'requestsPerSecond':1.9,\
             'electable':true}
             *|store|100|*|*|1.9|true|-
-            $ store check URL --timeout 30s --ttl 1ms
+            $ store check etcd://HOST --timeout 30s --ttl 1ms
             {'store':'*','expiry':'store','ttlMillisMin':100,'electable':false,'reason':'*'}
             *|store|100|-|-|-|false|*
             """;
@@ -133,7 +133,7 @@ class OutputFormatsTest {
     void resultsKeepTheirForm(String format) throws Exception {
         try (OneNode node = OneNode.start(directory);
                 OneNode other = OneNode.start(directory.resolve("other"))) {
-            check(TRANSCRIPT.replace("OTHER", other.url()), format, node);
+            check(TRANSCRIPT.replace("OTHER", other.url()).replace("HOST", node.endpoint()), format, node);
             try (EtcdStore store = EtcdStore.connect(node.url());
                     Election election =
                             Election.on(store).name("e").candidate("ada").join();

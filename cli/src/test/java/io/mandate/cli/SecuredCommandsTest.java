@@ -2,6 +2,7 @@ package io.mandate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.cli.command.ExitCode;
 import io.mandate.server.FreePorts;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
@@ -85,6 +86,12 @@ class SecuredCommandsTest {
             assertThat(as("host", "snapshot save DIR/saved").err()).contains("user name not found");
             assertThat(directory).isDirectoryNotContaining("glob:**saved*");
             asRoot("snapshot save DIR/saved");
+            assertThat(as("host", "top --interval 100ms --user app:p:w").out())
+                    .anyMatch(line -> line.contains("leads 2/2"));
+            String stranger = "top --interval 100ms --only-endpoints --cacert DIR/host";
+            assertThat(as("host", stranger).exitCode()).isEqualTo(ExitCode.FAILED);
+            assertThat(as("host", stranger + " --insecure-skip-tls-verify").exitCode())
+                    .isZero();
         } finally {
             System.setIn(input);
         }

@@ -160,7 +160,7 @@ public final class MemberCommand implements Runnable {
     }
 
     /** A member that has not started has no name yet; any will do. */
-    private static String nameInCluster(Member member) {
+    static String nameInCluster(Member member) {
         return isStarted(member) ? member.getName() : Long.toHexString(member.getID());
     }
 

@@ -31,9 +31,14 @@ class RequestOptions {
 
     /** Connects to a group, or to group 0 if none is given. */
     final StoreClient connect(@Nullable Integer group) {
+        return new StoreClient(options(group), timeout);
+    }
+
+    /** May ask for a password. */
+    final EtcdOptions options(@Nullable Integer group) {
         Bounds.positive("--timeout", timeout, TIMEOUT_MAX);
         int number = group == null ? 0 : group;
         Bounds.within("--group", number, 0, EtcdOptions.GROUP_MAX);
-        return new StoreClient(endpoints.options().withGroup(number), timeout);
+        return endpoints.options().withGroup(number);
     }
 }

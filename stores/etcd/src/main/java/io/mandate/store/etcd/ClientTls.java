@@ -12,6 +12,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.nio.file.Path;
@@ -39,6 +40,10 @@ final class ClientTls extends SslContext {
             boolean verifies,
             @Nullable SSLContext given) {
         static final Settings NONE = new Settings(null, List.of(), true, null);
+
+        boolean isNone() {
+            return authorities == null && certificateAndKey.isEmpty() && verifies && given == null;
+        }
     }
 
     private final Reloading<SslContext> context;
@@ -66,7 +71,17 @@ final class ClientTls extends SslContext {
                     null,
                     false);
         }
-        SslContextBuilder builder = GrpcSslContexts.forClient();
+        return build(GrpcSslContexts.forClient(), settings);
+    }
+
+    static SSLContext jdkContext(Settings settings) {
+        return settings.given != null
+                ? settings.given
+                : ((JdkSslContext) build(SslContextBuilder.forClient().sslProvider(SslProvider.JDK), settings))
+                        .context();
+    }
+
+    private static SslContext build(SslContextBuilder builder, Settings settings) {
         if (!settings.verifies) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else if (settings.authorities != null) {

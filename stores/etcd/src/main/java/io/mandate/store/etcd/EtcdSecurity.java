@@ -6,6 +6,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -85,7 +86,7 @@ public final class EtcdSecurity {
      * @throws IllegalArgumentException if a file cannot be used; the message names it
      */
     public List<ManagedChannelBuilder<?>> channelBuilders(List<Endpoint> endpoints) {
-        ClientTls context = tls.equals(ClientTls.Settings.NONE) ? null : new ClientTls(tls);
+        ClientTls context = tls.isNone() ? null : new ClientTls(tls);
         Login login = credentials == null ? null : new Login(credentials);
         return endpoints.stream()
                 .<ManagedChannelBuilder<?>>map(endpoint -> {
@@ -96,6 +97,17 @@ public final class EtcdSecurity {
                     return login == null ? builder : builder.intercept(login.forOneMember());
                 })
                 .toList();
+    }
+
+    /**
+     * The same keys and trust for other connections to the members, as to their {@code /metrics}. The files are read
+     * now.
+     *
+     * @return empty without a setting for TLS
+     * @throws IllegalArgumentException if a file cannot be used; the message names it
+     */
+    public Optional<SSLContext> sslContext() {
+        return tls.isNone() ? Optional.empty() : Optional.of(ClientTls.jdkContext(tls));
     }
 
     /**

@@ -1,0 +1,5 @@
+/** The figures of {@code mandate top}: read from the nodes' metrics, compared, and drawn. */
+@NullMarked
+package io.mandate.cli.top;
+
+import org.jspecify.annotations.NullMarked;
