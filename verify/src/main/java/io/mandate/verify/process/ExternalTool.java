@@ -13,14 +13,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program of the etcd project, which this build does not ship. It is searched for in a system property, then in an
+ * A program of another project, which this build does not ship. It is searched for in a system property, then in an
  * environment variable of the same name, then on {@code PATH}. A program on {@code PATH} must have the wanted version;
  * one that is named explicitly must exist.
  */
 public enum ExternalTool {
     ETCD("ETCD_BIN", "etcd", "etcd Version: 3.5.", "--version"),
     ETCDCTL_3_5("ETCDCTL_BIN", "etcdctl", "etcdctl version: 3.5.", "version"),
-    ETCDCTL_3_4("ETCDCTL34_BIN", "etcdctl", "etcdctl version: 3.4.", "version");
+    ETCDCTL_3_4("ETCDCTL34_BIN", "etcdctl", "etcdctl version: 3.4.", "version"),
+    PROMETHEUS("PROMETHEUS_BIN", "prometheus", "prometheus, version ", "--version");
 
     private static final long VERSION_SECONDS_MAX = 20;
 
