@@ -21,9 +21,12 @@ module io.mandate.election {
     exports io.mandate.election.store;
     exports io.mandate.election.store.records;
     exports io.mandate.election.internal to
+            io.mandate.shedlock,
+            io.mandate.spring.boot,
             io.mandate.store.etcd,
             io.mandate.testkit;
     exports io.mandate.election.internal.driver to
+            io.mandate.spring.boot,
             io.mandate.testkit;
     exports io.mandate.election.internal.http to
             io.mandate.store.azure,
@@ -34,6 +37,7 @@ module io.mandate.election {
     exports io.mandate.election.internal.records to
             io.mandate.testkit;
     exports io.mandate.election.internal.runtime to
+            io.mandate.spring.boot,
             io.mandate.testkit;
     exports io.mandate.election.internal.store to
             io.mandate.store.etcd,

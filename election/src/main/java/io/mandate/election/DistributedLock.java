@@ -137,6 +137,14 @@ public final class DistributedLock implements AutoCloseable {
         return driver.begin(true).held();
     }
 
+    /**
+     * As {@link #acquireAsync}, but fails with a {@link CancellationException} if another holds the lock or waits for
+     * it.
+     */
+    public CompletableFuture<LockHandle> tryAcquireAsync() {
+        return driver.begin(false).held();
+    }
+
     /** As {@link #close}, without waiting. */
     public CompletableFuture<Void> closeAsync() {
         return driver.closeAsync();

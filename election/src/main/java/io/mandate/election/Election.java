@@ -141,6 +141,19 @@ public final class Election implements AutoCloseable {
     }
 
     /**
+     * Campaigns until this candidate is closed, also after {@link #resign}, and runs the work once in each term, on a
+     * thread of its own and beside the {@linkplain #schedule schedules}. Returns at once. The term goes on when the
+     * work returns. Work that lasts should return at {@link Term#resignRequested}, because the release waits for it; it
+     * is interrupted when the term is over. If it fails, that is logged, and the candidate resigns a second later.
+     *
+     * @throws IllegalStateException if this candidate is closed, has such work already, or campaigns for other work
+     *     than schedules
+     */
+    public void runInEveryTerm(TermAction work) {
+        driver.schedules().runInEveryTerm(Objects.requireNonNull(work, "work"));
+    }
+
+    /**
      * Asks running work to finish ({@link Term#resignRequested}), interrupts it after the drain timeout, and leaves the
      * election when it has returned. The next candidate then leads at once. A term whose {@link Leadership} was not
      * taken out of the future of {@link #lead} is released at once. The candidate can campaign again later.

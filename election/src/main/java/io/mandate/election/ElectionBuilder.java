@@ -155,12 +155,12 @@ public final class ElectionBuilder {
 
     /** Makes a lock of that name instead of a candidate. Refuses as {@link #join} does. */
     public DistributedLock lock() {
-        return new DistributedLock(settings().withoutHistory(), false);
+        return new DistributedLock(settings().ofLock(), false);
     }
 
     /** As {@link #lock}, but a thread that holds the lock can acquire it again: see {@link DistributedLock}. */
     public DistributedLock reentrantLock() {
-        return new DistributedLock(settings().withoutHistory(), true);
+        return new DistributedLock(settings().ofLock(), true);
     }
 
     private ElectionSettings settings() {
@@ -179,7 +179,8 @@ public final class ElectionBuilder {
                         shutdownHook),
                 new UserCodeExecutor(executor == null ? driver.workers() : executor, driver.workers()),
                 listener,
-                driver);
+                driver,
+                ElectionMonitor.Kind.ELECTION);
     }
 
     private static String hostAndProcess() {

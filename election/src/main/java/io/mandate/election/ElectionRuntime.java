@@ -2,6 +2,7 @@ package io.mandate.election;
 
 import io.mandate.election.internal.driver.RuntimeDriver;
 import io.mandate.election.internal.runtime.RuntimeAccess;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -47,6 +48,16 @@ public final class ElectionRuntime implements AutoCloseable {
     /** Creates a runtime. It has no thread before something begins with it. */
     public static ElectionRuntime create() {
         return new ElectionRuntime(new RuntimeDriver());
+    }
+
+    /** Reports to a monitor from now on. Has no effect if it was added before. */
+    public void addMonitor(ElectionMonitor monitor) {
+        driver.monitors().add(Objects.requireNonNull(monitor, "monitor"));
+    }
+
+    /** Reports no more to a monitor; calls that wait are still made. */
+    public void removeMonitor(ElectionMonitor monitor) {
+        driver.monitors().remove(Objects.requireNonNull(monitor, "monitor"));
     }
 
     /**

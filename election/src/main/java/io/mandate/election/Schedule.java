@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 
 /** The times at which work runs, its slots. Immutable. */
-public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay, Cron {
+public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay, Cron, ComputedSchedule {
     /** Shorter periods are a loop, not a schedule: each run costs two writes to the store. */
     Duration PERIOD_MIN = Duration.ofMillis(100);
 

@@ -2,6 +2,7 @@ package io.mandate.election;
 
 import io.mandate.election.internal.driver.ScheduleSettings;
 import io.mandate.election.internal.driver.Schedules;
+import io.mandate.election.internal.runtime.ScheduleAccess;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -10,6 +11,10 @@ import java.util.Objects;
  * its refusal names the setting, its bounds and what to do.
  */
 public final class ScheduleBuilder {
+    static {
+        ScheduleAccess.install(ComputedSchedule::new, schedule -> slot -> schedule.next(slot, slot));
+    }
+
     private static final Duration CLOCK_TOLERANCE_DEFAULT = Duration.ofMinutes(1);
 
     private final Schedules schedules;

@@ -80,6 +80,12 @@ public final class StoreProcess implements AutoCloseable {
         process.destroyForcibly().waitFor();
     }
 
+    /** Asks the process to end, as {@code kill} does, and returns when it has. */
+    public void stop() throws InterruptedException {
+        process.destroy();
+        process.waitFor();
+    }
+
     /** Starts a killed server again, with its data. */
     public void restart() throws IOException {
         process = builder.start();

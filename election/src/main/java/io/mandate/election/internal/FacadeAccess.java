@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class FacadeAccess<F, B> {
     private record Functions<F, B>(Function<B, F> create, Function<F, B> behind) {}
 
-    private final Class<F> facade;
+    private final Class<?> facade;
     private volatile @Nullable Functions<F, B> installed;
 
-    public FacadeAccess(Class<F> facade) {
+    public FacadeAccess(Class<?> facade) {
         this.facade = facade;
     }
 

@@ -60,7 +60,7 @@ public final class PartitionMembership implements AutoCloseable {
         this.reader = new WorkloadReader(store, keys);
         this.errors = new MemberErrors(keys.workload(), options.member());
         // The elections share the member's lease and threads, but the member closes them itself, in the right order.
-        ElectionRuntime runtime = RuntimeAccess.of(options.runtime().forElectionsOfParticipant());
+        ElectionRuntime runtime = RuntimeAccess.of(options.runtime().forElectionsOfParticipant(keys.workload()));
         String name = keys.memberElection(options.member());
         Election nameElection =
                 options.election(store, runtime, name).historyLength(0).join();

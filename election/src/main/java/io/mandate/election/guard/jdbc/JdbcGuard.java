@@ -148,15 +148,39 @@ public final class JdbcGuard implements Guard<Connection> {
     @Override
     public String once(Term term, String operationId, GuardedWork<Connection, String> operation) {
         Guard.requireName("operation id", operationId);
-        return exclusively(term, connection -> {
-            OperationTable.Found found = operations.find(connection, operationId);
-            if (found.result() != null) {
-                return found.result();
-            }
-            String result = Guard.requireResult(operationId, lend(connection, term, operation));
-            operations.record(connection, operationId, result, term.token(), found);
-            return result;
-        });
+        return exclusively(
+                term, connection -> unlessDone(term, connection, operationId, own -> lend(own, term, operation)));
+    }
+
+    private String unlessDone(
+            Term term, Connection connection, String operationId, GuardedWork<Connection, String> operation)
+            throws Exception {
+        OperationTable.Found found = operations.find(connection, operationId);
+        if (found.result() != null) {
+            return found.result();
+        }
+        String result = Guard.requireResult(operationId, operation.run(connection));
+        operations.record(connection, operationId, result, term.token(), found);
+        return result;
+    }
+
+    /**
+     * As {@link #once(Term, String, GuardedWork)}, within a transaction of the caller's, which it
+     * {@linkplain #fence(Term, Connection) fences} first.
+     *
+     * @param operation gets the connection itself, and must not end its transaction
+     */
+    public String once(Term term, Connection connection, String operationId, GuardedWork<Connection, String> operation)
+            throws SQLException {
+        Guard.requireName("operation id", operationId);
+        fence(term, connection);
+        try {
+            return unlessDone(term, connection, operationId, operation);
+        } catch (SQLException ofDatabase) {
+            throw ofDatabase;
+        } catch (Exception ofWork) {
+            throw GuardException.unchecked(options.resource(), term, ofWork);
+        }
     }
 
     /**
@@ -176,6 +200,7 @@ public final class JdbcGuard implements Guard<Connection> {
                             + " before the write: begin a transaction, or let the guard do so by update(…)");
         }
         term.requireValid(Duration.ZERO);
+        limitIdleness(connection);
         fence.advance(connection, term);
     }
 

@@ -41,6 +41,7 @@ final class Candidate {
     private final UserCodeExecutor workers;
     private final Executor callbacks;
     private final TermListener listener;
+    private final TermReports reports;
     private final WorkThreads threads;
     private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
     private @Nullable HeldLease lease;
@@ -57,24 +58,19 @@ final class Candidate {
 
     private volatile ElectionHealth.State state = ElectionHealth.State.NOT_CAMPAIGNING;
 
-    Candidate(
-            StoreLoop loop,
-            ElectionOptions options,
-            CandidacyOptions candidacyOptions,
-            TermHistory history,
-            UserCodeExecutor workers,
-            TermListener listener) {
+    Candidate(StoreLoop loop, ElectionSettings settings, CandidacyOptions candidacyOptions, TermHistory history) {
         this.loop = loop;
         this.store = loop.store();
-        this.options = options;
+        this.options = settings.options();
         Candidacy candidacy = new Candidacy(candidacyOptions, loop.random());
         CandidacyEffect.Handler effects = new Effects();
         this.driver = new MachineDriver<>(
                 loop.scheduler(), loop::checkDeadline, candidacy::on, effect -> effect.accept(effects));
         this.history = history;
-        this.workers = workers;
+        this.workers = settings.workers();
         this.callbacks = new SerialExecutor(workers);
-        this.listener = listener;
+        this.listener = settings.listener();
+        this.reports = new TermReports(settings, loop.scheduler());
         this.threads = new WorkThreads("election " + options.name());
     }
 
@@ -106,6 +102,7 @@ final class Candidate {
         }
         loop.scheduler().execute(() -> {
             state = ElectionHealth.State.CAMPAIGNING;
+            reports.campaigns();
             loop.enrol(this);
             on(new CandidacyEvent.Campaign(waits));
         });
@@ -208,12 +205,14 @@ final class Candidate {
 
         @Override
         public void remove(CandidacyEffect.Remove effect) {
-            loop.ask(
-                    store.delete(effect.key(), effect.creation()),
-                    (deleted, failure) -> on(
-                            deleted == null
-                                    ? new CandidacyEvent.Failed(effect.attempt())
-                                    : new CandidacyEvent.Removed(effect.attempt())));
+            loop.ask(store.delete(effect.key(), effect.creation()), (deleted, failure) -> {
+                if (deleted == null) {
+                    on(new CandidacyEvent.Failed(effect.attempt()));
+                } else {
+                    reports.keyRemoved();
+                    on(new CandidacyEvent.Removed(effect.attempt()));
+                }
+            });
         }
 
         @Override
@@ -251,6 +250,7 @@ final class Candidate {
                     on,
                     loop.scheduler(),
                     workers,
+                    reports,
                     why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(token, why))));
             term = begun;
             working = begun;
@@ -259,6 +259,7 @@ final class Candidate {
             LOG.info("term-began election={} candidate={} token={}", options.name(), options.candidate(), token);
             history.began(token, options.candidate(), wallTime());
             callbacks.execute(() -> listener.began(begun.term()));
+            reports.began(begun.term());
             begins.began(begun);
         }
 
@@ -266,6 +267,7 @@ final class Candidate {
         public void askToFinish(CandidacyEffect.AskToFinish effect) {
             HeldTerm asked = term;
             if (asked != null) {
+                reports.handsOver();
                 asked.askToResign();
                 startDrain(asked);
             }
@@ -297,6 +299,7 @@ final class Candidate {
                     over.token(),
                     why);
             history.ended(over.token(), wallTime(), why);
+            reports.ended(over.term(), why);
             callbacks.execute(() -> listener.ended(over.term(), why));
         }
 

@@ -70,7 +70,7 @@ public final class ElectionDriver {
                 options.priority(),
                 pollNanos,
                 answerNanosMax(session.ttlMillis()));
-        this.candidate = new Candidate(loop, options, candidacy, history, settings.workers(), settings.listener());
+        this.candidate = new Candidate(loop, settings, candidacy, history);
         this.schedules = new Schedules(this);
         this.participant = new Participant(
                 "election " + options.name(),

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.driver;
 
+import io.mandate.election.ElectionMonitor;
 import io.mandate.election.TermListener;
 import io.mandate.election.internal.session.SessionOptions;
 import io.mandate.election.internal.work.UserCodeExecutor;
@@ -12,9 +13,11 @@ public record ElectionSettings(
         ElectionOptions options,
         UserCodeExecutor workers,
         TermListener listener,
-        RuntimeDriver runtime) {
+        RuntimeDriver runtime,
+        ElectionMonitor.Kind kind) {
 
-    public ElectionSettings withoutHistory() {
-        return new ElectionSettings(store, session, options.withoutHistory(), workers, listener, runtime);
+    public ElectionSettings ofLock() {
+        return new ElectionSettings(
+                store, session, options.withoutHistory(), workers, listener, runtime, ElectionMonitor.Kind.LOCK);
     }
 }

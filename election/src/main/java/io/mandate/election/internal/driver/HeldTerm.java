@@ -26,6 +26,7 @@ final class HeldTerm implements TermState {
     private final HeldLease lease;
     private final Scheduler clocks;
     private final UserCodeExecutor workers;
+    private final TermReports reports;
     private final Consumer<TermEnd> overHere;
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
@@ -43,7 +44,9 @@ final class HeldTerm implements TermState {
             HeldLease lease,
             Scheduler clocks,
             UserCodeExecutor workers,
+            TermReports reports,
             Consumer<TermEnd> overHere) {
+        this.reports = reports;
         this.election = options.name();
         this.candidate = options.candidate();
         this.token = token;
@@ -128,6 +131,7 @@ final class HeldTerm implements TermState {
 
     @Override
     public void superseded() {
+        reports.writeRefused();
         endHere(TermEnd.SUPERSEDED);
     }
 

@@ -45,7 +45,8 @@ public final class RuntimeDriver {
     private final StoreLoops loops;
     private final LongSupplier seeds;
     private final boolean hasHook;
-    private final boolean isPart;
+    private final Monitors monitors;
+    private final @Nullable String workload;
     private final Set<Participant> participants = new LinkedHashSet<>();
     private @Nullable Thread hook;
     private @Nullable CompletableFuture<Void> closing;
@@ -54,10 +55,11 @@ public final class RuntimeDriver {
     public RuntimeDriver() {
         this.threads = new OwnedThreads();
         this.workers = workers(threads);
-        this.loops = new StoreLoops(name -> new SystemScheduler(threads.named(name)));
+        this.monitors = new Monitors(workers);
+        this.loops = new StoreLoops(name -> new SystemScheduler(threads.named(name)), monitors);
         this.seeds = () -> ThreadLocalRandom.current().nextLong();
         this.hasHook = true;
-        this.isPart = false;
+        this.workload = null;
     }
 
     /**
@@ -69,19 +71,21 @@ public final class RuntimeDriver {
     public RuntimeDriver(LoopFactory virtualLoops, long seed) {
         this.threads = new OwnedThreads();
         this.workers = workers(threads);
-        this.loops = new StoreLoops(virtualLoops);
+        this.monitors = new Monitors(workers);
+        this.loops = new StoreLoops(virtualLoops, monitors);
         this.seeds = () -> seed;
         this.hasHook = false;
-        this.isPart = false;
+        this.workload = null;
     }
 
-    private RuntimeDriver(RuntimeDriver whole) {
+    private RuntimeDriver(RuntimeDriver whole, String workload) {
         this.threads = whole.threads;
         this.workers = whole.workers;
         this.loops = whole.loops;
         this.seeds = whole.seeds;
         this.hasHook = false;
-        this.isPart = true;
+        this.monitors = whole.monitors;
+        this.workload = workload;
     }
 
     /** One thread for each running task; idle ones end. After the end, late tasks run on new threads. */
@@ -98,8 +102,18 @@ public final class RuntimeDriver {
     }
 
     /** The same loops and threads, for the elections of a participant, which closes them itself in the right order. */
-    public RuntimeDriver forElectionsOfParticipant() {
-        return new RuntimeDriver(this);
+    public RuntimeDriver forElectionsOfParticipant(String itsWorkload) {
+        return new RuntimeDriver(this, itsWorkload);
+    }
+
+    /** The workload whose elections use this driver; null if it is that of a whole runtime. */
+    @Nullable
+    String workload() {
+        return workload;
+    }
+
+    public Monitors monitors() {
+        return monitors;
     }
 
     /**
@@ -109,7 +123,7 @@ public final class RuntimeDriver {
      * @throws IllegalStateException if the store or this runtime is closed
      */
     public void requireOpen(LeaseStore store) {
-        if (isPart) {
+        if (workload != null) {
             return;
         }
         synchronized (participants) {

@@ -4,6 +4,7 @@ import io.mandate.election.FailedRuns;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.ScheduleHealth.State;
 import io.mandate.election.ScheduledWork;
+import io.mandate.election.TermEnd;
 import io.mandate.election.internal.schedule.SlotRecord;
 import io.mandate.election.internal.schedule.Slots;
 import io.mandate.election.internal.time.Backoff;
@@ -253,7 +254,7 @@ public final class ScheduleDriver {
     private void foundInstead(HeldTerm leads, SlotRecord others) {
         if (others.token() > leads.token()) {
             LOG.warn("schedule-superseded {} token={} by={}", logFields(), leads.token(), others.token());
-            leads.superseded();
+            leads.endHere(TermEnd.SUPERSEDED);
         } else {
             // A late write of an earlier leader: it counts, and this leader continues after it.
             resume(Optional.of(others));

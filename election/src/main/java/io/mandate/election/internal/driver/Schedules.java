@@ -1,6 +1,7 @@
 package io.mandate.election.internal.driver;
 
 import io.mandate.election.ScheduledWork;
+import io.mandate.election.TermAction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,6 +38,8 @@ public final class Schedules {
     private final Set<String> names = new HashSet<>();
 
     private @Nullable Round round;
+
+    private volatile @Nullable EveryTermWork everyTerm;
 
     Schedules(ElectionDriver election) {
         this.election = election;
@@ -85,6 +88,25 @@ public final class Schedules {
         return started;
     }
 
+    /** Adds the work of every term, which stays until the election is closed. From any thread. */
+    public void runInEveryTerm(TermAction work) {
+        EveryTermWork added = new EveryTermWork(this, work);
+        synchronized (this) {
+            if (everyTerm != null) {
+                throw new IllegalStateException(
+                        "election " + electionName() + " has work for every term already: do both in one");
+            }
+            campaign();
+            everyTerm = added;
+        }
+        loop.scheduler().execute(() -> {
+            if (term != null && !finishing) {
+                added.begin(term);
+            }
+            campaignAgain();
+        });
+    }
+
     private void requireRoomFor(String name) {
         if (names.contains(name)) {
             throw new IllegalStateException(
@@ -106,7 +128,7 @@ public final class Schedules {
     }
 
     private void campaignAgain() {
-        if (open.isEmpty()) {
+        if (open.isEmpty() && everyTerm == null) {
             return;
         }
         try {
@@ -128,13 +150,23 @@ public final class Schedules {
                 end(schedule);
             }
         }
-        if (atWork && (term == null || finishing) && open.stream().noneMatch(ScheduleDriver::isBusy)) {
+        if (atWork && (term == null || finishing) && !isBusy()) {
             atWork = false;
             candidate.workReturned(false);
         }
         Round on = current();
-        if (on != null && open.stream().allMatch(ScheduleDriver::isClosing)) {
+        if (on != null && everyTerm == null && open.stream().allMatch(ScheduleDriver::isClosing)) {
             candidate.abandon(on);
+        }
+    }
+
+    private boolean isBusy() {
+        return open.stream().anyMatch(ScheduleDriver::isBusy) || (everyTerm != null && everyTerm.isBusy());
+    }
+
+    private void interruptEveryTermWork() {
+        if (everyTerm != null) {
+            everyTerm.interrupt();
         }
     }
 
@@ -148,7 +180,7 @@ public final class Schedules {
             names.remove(schedule.name());
         }
         Round on = current();
-        if (on == null || !open.isEmpty()) {
+        if (on == null || !open.isEmpty() || everyTerm != null) {
             schedule.end();
         } else {
             // The last schedule is closed only when the candidate has left.
@@ -184,6 +216,9 @@ public final class Schedules {
             atWork = true;
             finishing = false;
             begun.resignRequested().thenRun(() -> loop.scheduler().execute(() -> finish(begun)));
+            if (everyTerm != null) {
+                everyTerm.begin(begun);
+            }
             open.forEach(schedule -> schedule.begin(begun));
             settle();
         }
@@ -191,12 +226,14 @@ public final class Schedules {
         @Override
         void ended() {
             term = null;
+            interruptEveryTermWork();
             open.forEach(ScheduleDriver::termOver);
             settle();
         }
 
         @Override
         void drainOverdue() {
+            interruptEveryTermWork();
             open.forEach(ScheduleDriver::drainOverdue);
             settle();
         }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ final class StoreLoop {
     private final RandomGenerator random;
     private final SessionOptions options;
     private final Session session;
+    private final Monitors monitors;
     private final MachineDriver<SessionEvent, SessionEffect> driver;
     private final Set<Candidate> candidates = new LinkedHashSet<>();
     /** The terms of candidates on this loop that are not over. */
@@ -57,7 +59,8 @@ final class StoreLoop {
     private boolean storeAnswers = true;
     private volatile String lastFailure = "";
 
-    StoreLoop(LeaseStore store, SessionOptions options, Scheduler scheduler, long seed) {
+    StoreLoop(LeaseStore store, SessionOptions options, Scheduler scheduler, long seed, Monitors monitors) {
+        this.monitors = monitors;
         this.leases = CheckedStore.of(store);
         this.store = new BatchingStore(store, scheduler);
         this.historyStore = new BatchingStore(store, scheduler);
@@ -170,7 +173,7 @@ final class StoreLoop {
             long attempt = effect.attempt();
             standby = isWaiting();
             ask(
-                    standby ? leases.renewStandby(effect.leaseId()) : leases.renew(effect.leaseId()),
+                    standby ? leases.renewStandby(effect.leaseId()) : renewAndReport(effect.leaseId()),
                     (ttl, failure) -> on(
                             ttl == null
                                     ? new SessionEvent.Failed(attempt)
@@ -229,6 +232,14 @@ final class StoreLoop {
         public void wakeAt(SessionEffect.WakeAt effect) {
             driver.wakeAt(effect.when(), () -> on(new SessionEvent.Tick()));
         }
+    }
+
+    private CompletionStage<Optional<Long>> renewAndReport(long leaseId) {
+        Moment sent = scheduler.now();
+        return leases.renew(leaseId).whenComplete((ttl, failure) -> {
+            Duration took = Duration.ofNanos(scheduler.now().nanosSince(sent));
+            monitors.report(monitor -> monitor.renewalAnswered(failure == null && ttl.isPresent(), took));
+        });
     }
 
     /** A copy, because notifying a candidate may add or remove candidates. */

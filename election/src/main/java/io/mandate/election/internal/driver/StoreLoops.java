@@ -38,6 +38,7 @@ final class StoreLoops {
     }
 
     private final LoopFactory factory;
+    private final Monitors monitors;
     private final Map<Key, Shared> loops = new HashMap<>();
     /** All loops that have not ended, also those that no election uses any more. */
     private final Set<StoreLoop> running = new HashSet<>();
@@ -48,7 +49,8 @@ final class StoreLoops {
     private long opened;
     private boolean closed;
 
-    StoreLoops(LoopFactory factory) {
+    StoreLoops(LoopFactory factory, Monitors monitors) {
+        this.monitors = monitors;
         this.factory = factory;
     }
 
@@ -85,7 +87,7 @@ final class StoreLoops {
     synchronized StoreLoop use(LeaseStore store, SessionOptions options, long seed) {
         requireOpen();
         Shared shared = loops.computeIfAbsent(key(store, options), unused -> {
-            StoreLoop loop = new StoreLoop(store, options, factory.open("mandate-loop-" + ++opened), seed);
+            StoreLoop loop = new StoreLoop(store, options, factory.open("mandate-loop-" + ++opened), seed, monitors);
             running.add(loop);
             return new Shared(loop);
         });

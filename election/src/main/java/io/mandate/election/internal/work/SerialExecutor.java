@@ -15,17 +15,23 @@ public final class SerialExecutor implements Executor {
     private static final int WAITING_MAX = 10_000;
 
     private final Executor threads;
+    private final int waitingMax;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean running;
 
     public SerialExecutor(Executor threads) {
+        this(threads, WAITING_MAX);
+    }
+
+    public SerialExecutor(Executor threads, int waitingMax) {
+        this.waitingMax = waitingMax;
         this.threads = threads;
     }
 
     @Override
     public void execute(Runnable callback) {
         synchronized (waiting) {
-            if (waiting.size() >= WAITING_MAX) {
+            if (waiting.size() >= waitingMax) {
                 LOG.error("callbacks-dropped waiting={} remedy=\"a listener does not return\"", waiting.size());
                 return;
             }

@@ -1,0 +1,64 @@
+package io.mandate.election.internal.driver;
+
+import io.mandate.election.TermAction;
+import io.mandate.election.internal.work.InterruptibleRun;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Work that runs once in each term of a candidate, beside its schedules. Runs on the loop. */
+final class EveryTermWork {
+    private static final Logger LOG = LoggerFactory.getLogger(EveryTermWork.class);
+
+    /** Work that fails everywhere must not change the leader as fast as the store can. */
+    private static final long RESIGN_DELAY_NANOS = 1_000_000_000;
+
+    private final Schedules all;
+    private final TermAction work;
+    private @Nullable HeldTerm lastTerm;
+    private @Nullable InterruptibleRun run;
+
+    EveryTermWork(Schedules all, TermAction work) {
+        this.all = all;
+        this.work = work;
+    }
+
+    /** Runs the work, unless it has run in this term. */
+    void begin(HeldTerm term) {
+        if (term != lastTerm) {
+            lastTerm = term;
+            run = new InterruptibleRun(
+                    all.candidate().threads(),
+                    () -> work.run(term.term()),
+                    thrown -> all.loop().scheduler().execute(() -> returned(term, thrown)));
+            all.candidate().workers().execute(run);
+        }
+    }
+
+    boolean isBusy() {
+        return run != null;
+    }
+
+    void interrupt() {
+        if (run != null) {
+            run.interrupt();
+        }
+    }
+
+    private void returned(HeldTerm term, @Nullable Throwable thrown) {
+        run = null;
+        if (thrown != null && !term.isOver()) {
+            LOG.error(
+                    "term-work-failed election={} token={} consequence=\"resigns\"",
+                    term.election(),
+                    term.token(),
+                    thrown);
+            all.loop().scheduler().schedule(RESIGN_DELAY_NANOS, () -> {
+                if (!term.isOver()) {
+                    all.election().resign();
+                }
+            });
+        }
+        all.settle();
+    }
+}
