@@ -38,12 +38,24 @@
     <module>stores/zookeeper</module>
     <module>stores/consul</module>
     <module>stores/azure</module>
+    <module>integrations/micrometer</module>
+    <module>integrations/shedlock</module>
+    <module>integrations/shedlock-conformance</module>
+    <module>integrations/spring-integration</module>
+    <module>integrations/spring-boot</module>
+    <module>integrations/spring-boot-test</module>
+    <module>integrations/spring-boot-4</module>
     <module>cli</module>
+    <module>packaging</module>
     <module>verify</module>
     <module>bench</module>
     <module>examples/modular</module>
     <module>examples/embedded</module>
     <module>examples/kotlin</module>
+    <module>examples/partitioned</module>
+    <module>examples/own-guard</module>
+    <module>examples/spring-boot</module>
+    <module>examples/spring-boot-3</module>
     <module>examples</module>
   </modules>
 
@@ -75,6 +87,12 @@
     <zookeeper.version>3.9.5</zookeeper.version>
     <!-- The one that this ZooKeeper brings. -->
     <zookeeper.netty.version>4.1.130.Final</zookeeper.netty.version>
+    <shedlock.version>7.10.1</shedlock.version>
+    <!-- The Spring modules are compiled with the older line and tested with both, each with the Logback it brings. -->
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-boot-3.logback.version>1.5.34</spring-boot-3.logback.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.logback.version>1.6.6</spring-boot-4.logback.version>
 
     <!-- Further categories that the compiler must not check in a module, each after ",-". -->
     <lint.off />
@@ -123,9 +141,10 @@
     <dropwizard-metrics.version>4.2.39</dropwizard-metrics.version>
     <snappy.version>1.1.10.12</snappy.version>
     <cassandra.version>5.0.9</cassandra.version>
+    <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
+    <selenium.version>4.53.0</selenium.version>
     <!-- Other libraries for elections, which bench/elections compares with. -->
     <curator.version>5.9.0</curator.version>
-    <shedlock.version>7.5.0</shedlock.version>
     <fabric8.version>8.0.0</fabric8.version>
 
     <errorprone.version>2.42.0</errorprone.version>
@@ -139,6 +158,7 @@
     <jacoco.plugin.version>0.8.15</jacoco.plugin.version>
     <cyclonedx.plugin.version>2.9.3</cyclonedx.plugin.version>
     <assembly.plugin.version>3.7.1</assembly.plugin.version>
+    <jdeb.plugin.version>1.14</jdeb.plugin.version>
     <dependency.plugin.version>3.9.0</dependency.plugin.version>
     <jar.plugin.version>3.4.2</jar.plugin.version>
     <resources.plugin.version>3.3.1</resources.plugin.version>
@@ -163,6 +183,11 @@
       <dependency>
         <groupId>io.mandate</groupId>
         <artifactId>mandate-verify</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-shedlock-conformance</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -399,6 +424,11 @@
       </dependency>
       <dependency>
         <groupId>net.javacrumbs.shedlock</groupId>
+        <artifactId>shedlock-core</artifactId>
+        <version>${shedlock.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.javacrumbs.shedlock</groupId>
         <artifactId>shedlock-provider-jdbc-template</artifactId>
         <version>${shedlock.version}</version>
       </dependency>
@@ -620,7 +650,7 @@
             <sourceDirectory>${project.basedir}</sourceDirectory>
           </sourceDirectories>
           <includes>**/src/**/*.java,**/*.md,**/pom.xml,**/src/**/*.xml,**/src/**/*.sh,**/src/**/*.txt</includes>
-          <excludes>**/target/**</excludes>
+          <excludes>**/target/**,**/node_modules/**</excludes>
           <includeResources>false</includeResources>
           <includeTestResources>false</includeTestResources>
           <violationSeverity>error</violationSeverity>

@@ -47,6 +47,31 @@
       </dependency>
       <dependency>
         <groupId>io.mandate</groupId>
+        <artifactId>mandate-micrometer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-shedlock</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-spring-boot-starter-test</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-spring-integration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
         <artifactId>mandate-store-aws</artifactId>
         <version>${project.version}</version>
       </dependency>

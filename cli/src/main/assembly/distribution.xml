@@ -4,21 +4,28 @@
   <id>distribution</id>
   <formats>
     <format>dir</format>
+    <format>zip</format>
     <format>tar.gz</format>
   </formats>
   <includeBaseDirectory>true</includeBaseDirectory>
   <baseDirectory>mandate-${project.version}</baseDirectory>
+  <!-- All modes are given, so that the archives do not depend on the builder's umask. -->
   <dependencySets>
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </dependencySet>
   </dependencySets>
   <fileSets>
     <fileSet>
       <directory>${project.build.directory}</directory>
-      <outputDirectory>.</outputDirectory>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>sbom.cdx.json</include>
+        <include>share/**</include>
       </includes>
     </fileSet>
   </fileSets>
@@ -29,9 +36,11 @@
     </file>
     <file>
       <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
+      <fileMode>0644</fileMode>
     </file>
     <file>
       <source>${maven.multiModuleProjectDirectory}/README.md</source>
+      <fileMode>0644</fileMode>
     </file>
   </files>
 </assembly>

@@ -21,6 +21,10 @@ class TextsTest {
     private static final List<String> MODULES = List.of(
             "keyspace",
             "election",
+            "integrations/micrometer",
+            "integrations/shedlock",
+            "integrations/spring-boot",
+            "integrations/spring-integration",
             "stores/aws",
             "stores/azure",
             "stores/cassandra",

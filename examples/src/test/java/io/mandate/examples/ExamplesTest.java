@@ -1,22 +1,23 @@
 package io.mandate.examples;
 
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.server.FreePorts;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
-import java.io.File;
+import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -48,23 +49,61 @@ class ExamplesTest {
 
     @Test
     void anApplicationRunsOnTheModulePath() throws Exception {
-        List<String> command = List.of("-p", jars("modular"), "-m", "com.example.report/com.example.report.Report");
+        List<String> command =
+                List.of("-p", Example.jars("modular"), "-m", "com.example.report/com.example.report.Report");
 
         assertWritesReport(command, storeUrl, reportFile());
     }
 
     @Test
     void anApplicationRunsOnTheClassPathWithANodeOfItsOwn() throws Exception {
-        List<String> command = List.of("-cp", jars("embedded"), "com.example.embedded.Report");
+        List<String> command = List.of("-cp", Example.jars("embedded"), "com.example.embedded.Report");
 
         assertWritesReport(command, directory.toString());
     }
 
     @Test
     void anApplicationInKotlinRuns() throws Exception {
-        List<String> command = List.of("-cp", jars("kotlin"), "com.example.kotlin.ReportKt");
+        List<String> command = List.of("-cp", Example.jars("kotlin"), "com.example.kotlin.ReportKt");
 
         assertWritesReport(command, storeUrl, reportFile());
+    }
+
+    @Test
+    void aGuardOfOnesOwnRefusesTheEarlierLeader() throws Exception {
+        try (StoreProcess plant = Example.start("own-guard", "com.example.valve.Plant", storeUrl)) {
+            assertThat(Example.awaitOutput(plant, " %")).contains("write to the valve refused", "is at 30 %");
+        }
+    }
+
+    @Test
+    void consumersCountEachNumberOnceThoughOneIsKilled() throws Exception {
+        try (StoreProcess one = consumer("one");
+                StoreProcess two = consumer("two")) {
+            Example.awaitOutput(one, "consumes partition");
+            Example.awaitOutput(two, "consumes partition");
+            appendAndAwait("1\n2\n", "3 4");
+            one.kill();
+            appendAndAwait("4\n", "7 6");
+        }
+    }
+
+    private StoreProcess consumer(String name) throws IOException {
+        return Example.start("partitioned", "com.example.consumer.Totals", storeUrl, directory.toString(), name);
+    }
+
+    private void appendAndAwait(String numbers, String state) throws IOException {
+        for (int partition = 0; partition < 4; partition++) {
+            Files.writeString(
+                    directory.resolve(partition + ".log"),
+                    numbers,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+            Path total = directory.resolve(partition + ".total");
+            eventually(
+                    total + " is " + state,
+                    () -> Files.exists(total) && Files.readString(total).equals(state));
+        }
     }
 
     @Test
@@ -83,7 +122,7 @@ class ExamplesTest {
                         printed,
                         printed,
                         "-p",
-                        jars("modular"),
+                        Example.jars("modular"),
                         "-d",
                         directory.toString(),
                         module.toString(),
@@ -121,16 +160,5 @@ class ExamplesTest {
 
     private String reportFile() {
         return directory.resolve("report.txt").toString();
-    }
-
-    /** The application's jar and those that it depends on. */
-    private static String jars(String example) throws IOException {
-        Path target = Path.of(example, "target");
-        try (Stream<Path> files = Files.list(target)) {
-            Path jar = files.filter(file -> file.toString().endsWith("-SNAPSHOT.jar"))
-                    .findFirst()
-                    .orElseThrow();
-            return jar + File.pathSeparator + Files.readString(target.resolve("class-path"));
-        }
     }
 }

@@ -30,7 +30,7 @@ record Dashboard(List<String> queries) {
     /** Everything in a query that has letters and is no metric. Prometheus itself writes {@code up}. */
     private static final Pattern NO_METRIC = Pattern.compile("\"[^\"]*\"|\\{[^}]*}|\\[[^]]*]"
             + "|\\b(by|without|on|ignoring|group_left|group_right)\\s*\\([^)]*\\)"
-            + "|\\w+(?=\\s*(\\(|by\\b|without\\b))|\\b(and|or|unless|bool|offset|group_left|group_right|up)\\b");
+            + "|\\w+\\b(?=\\s*(\\(|by\\b|without\\b))|\\b(and|or|unless|bool|offset|group_left|group_right|up)\\b");
 
     private static final Pattern NAME = Pattern.compile("\\b[a-zA-Z_][\\w:]*");
 

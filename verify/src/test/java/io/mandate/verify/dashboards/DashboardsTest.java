@@ -2,10 +2,24 @@ package io.mandate.verify.dashboards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+import io.mandate.election.Election;
+import io.mandate.election.ElectionRuntime;
+import io.mandate.election.partition.Partition;
+import io.mandate.election.partition.PartitionedWorkload;
+import io.mandate.micrometer.ElectionMetrics;
+import io.mandate.testkit.InMemoryStore;
+import io.mandate.testkit.SimulatedStore;
 import io.mandate.verify.process.NodeClient;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.TestedServer;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,6 +49,50 @@ class DashboardsTest {
                     .as("a query that finds nothing")
                     .isFalse();
         }
+    }
+
+    @Test
+    void aRunningApplicationAnswersEveryQueryOfItsDashboard() throws Exception {
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        HttpServer page = serve(registry);
+        try (InMemoryStore store = SimulatedStore.inMemory();
+                ElectionRuntime runtime = ElectionRuntime.create();
+                Prometheus prometheus = Prometheus.scraping(
+                        List.of("127.0.0.1:" + page.getAddress().getPort()), directory)) {
+            new ElectionMetrics(runtime).bindTo(registry);
+            PartitionedWorkload.of(store, "orders", 4)
+                    .runtime(runtime)
+                    .member("a")
+                    .rebalanceDelay(Duration.ZERO)
+                    .joinAsync(Partition::drainRequested);
+            Election.on(store)
+                    .runtime(runtime)
+                    .name("import")
+                    .lock()
+                    .acquireAsync()
+                    .join()
+                    .close();
+            Election billing =
+                    Election.on(store).runtime(runtime).name("billing").join();
+
+            Dashboard.read("clients.json")
+                    .assertAnsweredBy(prometheus, () -> billing.lead().join().close());
+        } finally {
+            page.stop(0);
+        }
+    }
+
+    private static HttpServer serve(PrometheusMeterRegistry registry) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/metrics", exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
+                exchange.sendResponseHeaders(200, 0);
+                registry.scrape(exchange.getResponseBody());
+            }
+        });
+        server.start();
+        return server;
     }
 
     @Test

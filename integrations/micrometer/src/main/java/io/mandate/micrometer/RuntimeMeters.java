@@ -1,0 +1,140 @@
+package io.mandate.micrometer;
+
+import io.mandate.election.ElectionMonitor;
+import io.mandate.election.Term;
+import io.mandate.election.TermEnd;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+
+/**
+ * The meters of one runtime in one registry. Counters exist from the first campaign on, so that their first rise shows.
+ */
+final class RuntimeMeters implements ElectionMonitor {
+    private static final int NAMES_MAX = 100;
+    private static final String PREFIX = "mandate.client.";
+    private static final Duration[] BUCKETS = LongStream.of(
+                    1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000, 30_000)
+            .mapToObj(Duration::ofMillis)
+            .toArray(Duration[]::new);
+
+    private record OfSubject(
+            Set<Term> held, Counter begun, Map<TermEnd, Timer> ended, Timer handOvers, Counter refusals) {}
+
+    private final MeterRegistry registry;
+    private final Tags common;
+    private final Timer renewed;
+    private final Timer notRenewed;
+    private final Map<Kind, Map<String, OfSubject>> subjects = new EnumMap<>(Kind.class);
+
+    RuntimeMeters(MeterRegistry registry, Tags common) {
+        this.registry = registry;
+        this.common = common;
+        this.renewed = renewals("success");
+        this.notRenewed = renewals("failure");
+    }
+
+    private Timer renewals(String outcome) {
+        return histogram("renewals", "Renewals of leases", common.and("outcome", outcome));
+    }
+
+    private Timer histogram(String name, String description, Tags tags) {
+        return Timer.builder(PREFIX + name)
+                .description(description)
+                .tags(tags)
+                .serviceLevelObjectives(BUCKETS)
+                .register(registry);
+    }
+
+    private Counter counter(String name, String description, Tags tags) {
+        return Counter.builder(PREFIX + name)
+                .description(description)
+                .tags(tags)
+                .register(registry);
+    }
+
+    private OfSubject of(Subject subject) {
+        Map<String, OfSubject> named = subjects.computeIfAbsent(subject.kind(), first -> new HashMap<>());
+        String name = subject.kind() == Kind.LOCK ? subject.name().split("/", 2)[0] : subject.name();
+        return named.computeIfAbsent(
+                named.size() < NAMES_MAX || named.containsKey(name) ? name : "other",
+                first -> register(common.and("kind", word(subject.kind()), "name", first)));
+    }
+
+    private OfSubject register(Tags tags) {
+        Set<Term> held = ConcurrentHashMap.newKeySet();
+        // By the terms' own deadlines: a process that wakes from a pause can be scraped before it hears of their end.
+        Gauge.builder(
+                        PREFIX + "terms.held",
+                        () -> held.stream()
+                                .filter(term -> !term.remaining().isZero())
+                                .count())
+                .description("Elections led, locks held, partitions owned")
+                .tags(tags)
+                .register(registry);
+        Map<TermEnd, Timer> ended = new EnumMap<>(TermEnd.class);
+        for (TermEnd why : TermEnd.values()) {
+            ended.put(
+                    why,
+                    Timer.builder(PREFIX + "terms.ended")
+                            .description("Terms that are over, and how long they lasted")
+                            .tags(tags.and("reason", word(why)))
+                            .register(registry));
+        }
+        return new OfSubject(
+                held,
+                counter("terms.begun", "Terms that have begun", tags),
+                ended,
+                histogram("handovers", "From the request to finish until the next candidate may lead", tags),
+                counter("guard.refusals", "Writes that a resource refused for their token", tags));
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public void campaigns(Subject subject) {
+        OfSubject unused = of(subject);
+    }
+
+    @Override
+    public void termBegan(Subject subject, Term term) {
+        OfSubject meters = of(subject);
+        meters.held.add(term);
+        meters.begun.increment();
+    }
+
+    @Override
+    public void termEnded(Subject subject, Term term, TermEnd why, Duration lasted) {
+        OfSubject meters = of(subject);
+        meters.held.remove(term);
+        Objects.requireNonNull(meters.ended.get(why)).record(lasted);
+    }
+
+    @Override
+    public void handedOver(Subject subject, Duration took) {
+        of(subject).handOvers.record(took);
+    }
+
+    @Override
+    public void writeRefused(Subject subject) {
+        of(subject).refusals.increment();
+    }
+
+    @Override
+    public void renewalAnswered(boolean succeeded, Duration took) {
+        (succeeded ? renewed : notRenewed).record(took);
+    }
+}

@@ -1,0 +1,100 @@
+package io.mandate.micrometer;
+
+import static io.mandate.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.election.Election;
+import io.mandate.election.ElectionBuilder;
+import io.mandate.election.ElectionRuntime;
+import io.mandate.election.Leadership;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.partition.Partition;
+import io.mandate.election.partition.PartitionedWorkload;
+import io.mandate.testkit.InMemoryStore;
+import io.mandate.testkit.SimulatedStore;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class ElectionMetricsTest {
+    private final InMemoryStore store = SimulatedStore.inMemory();
+    private final ElectionRuntime runtime = ElectionRuntime.create();
+    private final MeterRegistry registry = new SimpleMeterRegistry();
+
+    @BeforeEach
+    void bind() {
+        new ElectionMetrics(runtime).bindTo(registry);
+    }
+
+    @AfterEach
+    void close() {
+        runtime.close();
+        store.close();
+    }
+
+    private ElectionBuilder named(String name) {
+        return Election.on(store).runtime(runtime).name(name);
+    }
+
+    /** The value of gauges, and the count of the others. */
+    private double sum(String meter, String... tags) {
+        return registry.find("mandate.client." + meter).tags(tags).meters().stream()
+                .mapToDouble(found -> found.measure().iterator().next().getValue())
+                .sum();
+    }
+
+    private void await(int expected, String meter, String... tags) {
+        eventually(meter + " is " + expected, () -> sum(meter, tags), sum -> sum == expected);
+    }
+
+    @Test
+    void termsAreCountedByTheReasonOfTheirEnd() {
+        Election election = named("billing").join();
+        try (Leadership first = election.lead().join()) {
+            await(1, "terms.held", "kind", "election", "name", "billing");
+            eventually("a renewal", () -> sum("renewals", "outcome", "success") > 0);
+            assertThatThrownBy(() -> new Fence("billing", Long.MAX_VALUE).admit("file", first.term()))
+                    .isInstanceOf(StaleTokenException.class);
+        }
+        election.lead().join().close();
+
+        await(2, "terms.begun");
+        await(1, "terms.ended", "reason", "superseded");
+        await(1, "terms.ended", "reason", "resigned");
+        await(1, "handovers");
+        await(1, "guard.refusals");
+        await(0, "terms.held");
+    }
+
+    @Test
+    void thePartitionsOfAWorkloadAreOneSeries() {
+        PartitionedWorkload.of(store, "orders", 200)
+                .runtime(runtime)
+                .member("a")
+                .rebalanceDelay(Duration.ZERO)
+                .joinAsync(Partition::drainRequested);
+
+        await(200, "terms.begun", "kind", "partition", "name", "orders");
+        assertThat(registry.find("mandate.client.terms.held").gauges())
+                .singleElement()
+                .returns(200.0, Gauge::value);
+    }
+
+    @Test
+    void namesOfLocksAreBounded() {
+        for (int i = 0; i < 210; i++) {
+            named("region-" + i / 2 + "/" + i).lock().acquireAsync().join().close();
+        }
+
+        await(10, "terms.begun", "kind", "lock", "name", "other");
+        await(2, "terms.begun", "name", "region-0");
+    }
+}

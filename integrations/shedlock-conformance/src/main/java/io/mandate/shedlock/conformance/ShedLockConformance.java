@@ -1,0 +1,45 @@
+package io.mandate.shedlock.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mandate.election.store.LeaseStore;
+import io.mandate.shedlock.MandateLockProvider;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+
+/** ShedLock's own tests of providers, on one store. */
+@Timeout(600)
+public abstract class ShedLockConformance extends AbstractExtensibleLockProviderIntegrationTest {
+    @AutoClose
+    @SuppressWarnings("NullAway.Init") // JUnit calls open() first.
+    private LeaseStore store;
+
+    /** Opens a connection, which the suite closes. */
+    protected abstract LeaseStore connect() throws Exception;
+
+    /** Some tests count on a lock of two seconds, and the first requests to a server can take longer. */
+    @BeforeEach
+    void open() throws Exception {
+        store = connect();
+        assertUnlocked("first");
+    }
+
+    @Override
+    protected ExtensibleLockProvider getLockProvider() {
+        return new MandateLockProvider(store);
+    }
+
+    @Override
+    protected void assertUnlocked(String name) {
+        assertThat(getLockProvider().lock(lockConfig(name))).hasValueSatisfying(SimpleLock::unlock);
+    }
+
+    @Override
+    protected void assertLocked(String name) {
+        assertThat(getLockProvider().lock(lockConfig(name))).isEmpty();
+    }
+}

@@ -1,0 +1,136 @@
+package io.mandate.shedlock;
+
+import io.mandate.election.Term;
+import io.mandate.election.TermEnd;
+import io.mandate.election.TermEndedException;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.support.Utils;
+
+/**
+ * The term of a lock: it lasts until {@code lockAtMostFor} is over, and then ends as {@link TermEnd#OVERDUE}.
+ * Thread-safe.
+ */
+final class LockTerm implements TermState {
+    /** The end of a lock on both clocks; the earlier one counts. */
+    record Expiry(Instant wallTime, long startNanos, Duration length) {
+        static Expiry at(Instant wallTime) {
+            return new Expiry(wallTime, System.nanoTime(), Duration.between(ClockProvider.now(), wallTime));
+        }
+
+        Duration remaining() {
+            Duration onWall = Duration.between(ClockProvider.now(), wallTime);
+            Duration monotonic = length.minusNanos(System.nanoTime() - startNanos);
+            return onWall.compareTo(monotonic) < 0 ? onWall : monotonic;
+        }
+    }
+
+    private final String name;
+    private final long token;
+    private final Term term = TermAccess.of(this);
+    private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
+    private volatile Expiry expiry;
+    private CompletableFuture<Boolean> timer = new CompletableFuture<>();
+
+    LockTerm(String name, long token, Expiry expiry) {
+        this.name = name;
+        this.token = token;
+        this.expiry = expiry;
+        restartTimer();
+    }
+
+    Term term() {
+        return term;
+    }
+
+    /** A term that is over stays so. */
+    void moveTo(Expiry next) {
+        expiry = next;
+        restartTimer();
+    }
+
+    private synchronized void restartTimer() {
+        timer.cancel(false);
+        Duration remaining = remaining();
+        if (!remaining.isZero()) {
+            timer = new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(remaining), TimeUnit.NANOSECONDS);
+            timer.thenRun(this::restartTimer);
+        }
+    }
+
+    void end(TermEnd why) {
+        end.complete(why);
+        restartTimer();
+    }
+
+    @Override
+    public String election() {
+        return "shedlock/" + name;
+    }
+
+    @Override
+    public String candidate() {
+        return Utils.getHostname();
+    }
+
+    @Override
+    public long token() {
+        return token;
+    }
+
+    @Override
+    public Duration remaining() {
+        Duration remaining = expiry.remaining();
+        if (remaining.compareTo(Duration.ZERO) <= 0) {
+            end.complete(TermEnd.OVERDUE);
+        }
+        return end.isDone() ? Duration.ZERO : remaining;
+    }
+
+    @Override
+    public Instant deadline() {
+        return expiry.wallTime();
+    }
+
+    @Override
+    public void requireValid(Duration margin) {
+        if (margin.isNegative()) {
+            throw new IllegalArgumentException("a margin of " + margin + " is below zero");
+        }
+        Duration remaining = remaining();
+        if (remaining.isZero()) {
+            throw new TermEndedException(this + " is over: " + end.join(), end.join());
+        }
+        if (remaining.compareTo(margin) < 0) {
+            throw new TermEndedException(
+                    this + " ends in " + remaining + ", sooner than " + margin + ": extend the lock", null);
+        }
+    }
+
+    @Override
+    public CompletableFuture<TermEnd> ended() {
+        return end.thenApplyAsync(why -> why);
+    }
+
+    /** Nobody can ask for such a lock. */
+    @Override
+    public CompletableFuture<Void> resignRequested() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public void superseded() {
+        end(TermEnd.SUPERSEDED);
+    }
+
+    @Override
+    public String toString() {
+        return "term " + token + " of lock " + name;
+    }
+}

@@ -1,0 +1,68 @@
+package io.mandate.shedlock;
+
+import io.mandate.election.Term;
+import io.mandate.election.store.LeaseStore;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
+
+/**
+ * ShedLock's locks on any store, each with a fencing token.
+ *
+ * <pre>{@code
+ * void bill() { // under a lock of this provider
+ *     guard.update(MandateLockProvider.currentTerm(), connection -> ...);
+ * }
+ * }</pre>
+ *
+ * <p>A lock means what it means with every provider: it lasts for {@code lockAtMostFor} unless it is extended, and for
+ * {@code lockAtLeastFor} in any case, also if its process dies. Both count on the wall clocks of the processes. If
+ * those differ, or work takes too long, two processes work at once; a guard then refuses the writes of the earlier one.
+ *
+ * <p>Failures of the store are a {@link LockException}. Thread-safe.
+ */
+public final class MandateLockProvider implements ExtensibleLockProvider {
+    private final LeaseStore store;
+
+    /**
+     * A provider on a store, which the caller closes.
+     *
+     * @throws IllegalArgumentException if the store cannot give growing tokens
+     */
+    public MandateLockProvider(LeaseStore store) {
+        if (!store.guarantees().creationsGrow()) {
+            throw new IllegalArgumentException(
+                    store.guarantees().store() + " cannot give growing fencing tokens: use another store");
+        }
+        this.store = store;
+    }
+
+    /**
+     * The term of the last lock that this thread has acquired and that is not unlocked; its time may be over. The
+     * term's election is {@code shedlock/} and the lock's name.
+     *
+     * @throws IllegalStateException if there is none
+     */
+    public static Term currentTerm() {
+        return FencedLock.innermostTerm();
+    }
+
+    /**
+     * Acquires a lock if it is free.
+     *
+     * @param configuration with a name of up to 200 bytes of UTF-8
+     * @return a {@link FencedLock}
+     */
+    @Override
+    public Optional<SimpleLock> lock(LockConfiguration configuration) {
+        LockKey key = new LockKey(store, configuration.getName());
+        LockTerm.Expiry expiry = LockTerm.Expiry.at(configuration.getLockAtMostUntil());
+        if (!key.acquire(expiry.wallTime())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                FencedLock.begin(key, new LockTerm(configuration.getName(), key.token(), expiry), configuration));
+    }
+}

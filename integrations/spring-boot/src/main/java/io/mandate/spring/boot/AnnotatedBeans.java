@@ -1,0 +1,134 @@
+package io.mandate.spring.boot;
+
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Map;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Gives the annotated beans to their candidates. Refuses each annotation that Spring would ignore, because that code
+ * would run on all instances.
+ */
+final class AnnotatedBeans implements SmartInitializingSingleton {
+    private final ConfigurableListableBeanFactory beans;
+    private final Environment environment;
+    private final ApplicationCandidates candidates;
+
+    AnnotatedBeans(ConfigurableListableBeanFactory beans, Environment environment, ApplicationCandidates candidates) {
+        this.beans = beans;
+        this.environment = environment;
+        this.candidates = candidates;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+            Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
+            if (type != null && !ScopedProxyUtils.isScopedTarget(name)) {
+                add(name, ClassUtils.getUserClass(type));
+            }
+        }
+    }
+
+    private void add(String name, Class<?> type) {
+        LeaderOnly ofBean = beans.findAnnotationOnBean(name, LeaderOnly.class, false);
+        if (ofBean != null) {
+            addBean(name, type, ofBean);
+        }
+        if (type.getName().startsWith("org.springframework.")
+                || !AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
+            return;
+        }
+        annotated(type, method -> LeaderOnlyAdvisor.annotation(method, type)).forEach((method, annotation) -> {
+            if (LeaderOnlyAdvisor.isStart(method, type) && ofBean == null) {
+                throw ignored(method, "nothing would stop the bean", "Annotate the class.");
+            }
+            requireIntercepted(name, method);
+            candidate(annotation.election());
+        });
+        annotated(type, method -> AnnotatedElementUtils.findMergedAnnotation(method, LeaderScheduled.class))
+                .forEach((method, annotation) -> LeaderJob.of(
+                                name, singleton(name), method, annotation, environment::resolveRequiredPlaceholders)
+                        .ifPresent(candidate(annotation.election())::add));
+    }
+
+    private static <A> Map<Method, A> annotated(Class<?> type, MethodIntrospector.MetadataLookup<A> lookup) {
+        return MethodIntrospector.selectMethods(type, lookup);
+    }
+
+    private void addBean(String name, Class<?> type, LeaderOnly annotation) {
+        boolean isProxied = AnnotatedElementUtils.hasAnnotation(type, LeaderOnly.class);
+        if (AnnotatedElementUtils.hasAnnotation(type, Configuration.class)) {
+            throw new MandateConfigurationException(
+                    "@LeaderOnly does not apply to the beans of " + type.getName() + ".", "Annotate each of them.");
+        }
+        if (!isProxied && !(singleton(name) instanceof SmartLifecycle bean && !bean.isAutoStartup())) {
+            throw new MandateConfigurationException(
+                    "Bean '" + name + "' would work on all instances in spite of @LeaderOnly.",
+                    "Annotate its class, or make it a SmartLifecycle whose isAutoStartup() is false.");
+        }
+        if (!isProxied || Lifecycle.class.isAssignableFrom(type)) {
+            candidate(annotation.election()).add((Lifecycle) singleton(name));
+            // So the candidate stops the bean before Spring does.
+            beans.registerDependentBean(name, beans.getBeanNamesForType(ApplicationCandidates.class)[0]);
+        }
+    }
+
+    private void requireIntercepted(String name, Method method) {
+        if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
+            throw ignored(method, "it is private, static or final", "Remove that modifier.");
+        }
+        if (isCalledWithoutProxy(name, method)) {
+            throw ignored(
+                    method,
+                    "Spring calls it on all instances",
+                    "Listen for LeadershipGainedEvent and LeadershipLostEvent.");
+        }
+        if (beans.containsSingleton(name) && !AopUtils.isAopProxy(beans.getBean(name))) {
+            throw ignored(
+                    method,
+                    "its bean was made before there were proxies",
+                    "Do not inject the bean into a post-processor.");
+        }
+    }
+
+    private boolean isCalledWithoutProxy(String name, Method method) {
+        return AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
+                && (AnnotatedElementUtils.hasAnnotation(method, PostConstruct.class)
+                        || AnnotatedElementUtils.hasAnnotation(method, PreDestroy.class)
+                        || (method.getName().equals("afterPropertiesSet")
+                                && beans.isTypeMatch(name, InitializingBean.class)));
+    }
+
+    private static MandateConfigurationException ignored(Method method, String why, String remedy) {
+        return new MandateConfigurationException(
+                "@LeaderOnly cannot restrict " + ClassUtils.getQualifiedMethodName(method) + ": " + why + ".", remedy);
+    }
+
+    private Object singleton(String name) {
+        if (!beans.isSingleton(name)) {
+            throw new MandateConfigurationException(
+                    "Bean '" + name + "' is started by the leader, but is no singleton.", "Remove its scope.");
+        }
+        return beans.getBean(name);
+    }
+
+    private ApplicationCandidate candidate(String election) {
+        return candidates.in(environment.resolveRequiredPlaceholders(election));
+    }
+}

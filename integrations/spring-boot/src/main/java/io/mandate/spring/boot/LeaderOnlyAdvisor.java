@@ -1,0 +1,111 @@
+package io.mandate.spring.boot;
+
+import io.mandate.election.Term;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.Lifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Intercepts the methods that {@link LeaderOnly} restricts. */
+final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
+    private static final long serialVersionUID = 1L;
+
+    /** Outside of transactions: a follower begins none, and a hand-over waits for the commit. */
+    private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 100;
+
+    private final Supplier<ApplicationCandidates> candidates;
+    private final Environment environment;
+
+    LeaderOnlyAdvisor(ObjectProvider<ApplicationCandidates> candidates, Environment environment) {
+        this.candidates = SingletonSupplier.of(candidates::getObject);
+        this.environment = environment;
+        setAdvice((MethodInterceptor) this::invoke);
+        setOrder(ORDER);
+    }
+
+    @Override
+    public boolean matches(Method method, Class<?> type) {
+        return annotation(method, type) != null;
+    }
+
+    /** The annotation that restricts a method, its own or that of its class. */
+    static @Nullable LeaderOnly annotation(Method called, Class<?> type) {
+        if (!AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
+            return null;
+        }
+        Method method = AopUtils.getMostSpecificMethod(called, type);
+        LeaderOnly found = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
+        if (found == null && followsClass(method, type)) {
+            found = AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class);
+        }
+        return found == null || AnnotatedElementUtils.hasAnnotation(method, Bean.class) ? null : found;
+    }
+
+    private static boolean followsClass(Method method, Class<?> type) {
+        return Lifecycle.class.isAssignableFrom(type)
+                ? isStart(method, type)
+                : Modifier.isPublic(method.getModifiers())
+                        && !Modifier.isStatic(method.getModifiers())
+                        && !ReflectionUtils.isObjectMethod(method);
+    }
+
+    static boolean isStart(Method method, Class<?> type) {
+        return Lifecycle.class.isAssignableFrom(type)
+                && method.getName().equals("start")
+                && method.getParameterCount() == 0;
+    }
+
+    private @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        Method method = call.getMethod();
+        Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
+        LeaderOnly annotation = Objects.requireNonNull(annotation(method, type));
+        ApplicationCandidate candidate =
+                candidates.get().in(environment.resolveRequiredPlaceholders(annotation.election()));
+        Optional<Term> ofCaller = CurrentTerm.of(candidate.name());
+        if (ofCaller.isPresent()) {
+            // Work of a term that is over must not go on with the token of a later one.
+            ofCaller.get().requireValid(Duration.ZERO);
+            return proceed(call, ofCaller.get());
+        }
+        if (isStart(method, type)) {
+            return null; // by Spring; the candidate starts the bean
+        }
+        TermCalls calls = candidate.enterCall();
+        if (calls == null) {
+            if (annotation.required() || method.getReturnType() != void.class) {
+                throw new NotLeaderException(method, candidate.name());
+            }
+            return null;
+        }
+        try {
+            return proceed(call, calls.term());
+        } finally {
+            calls.leave();
+        }
+    }
+
+    private static @Nullable Object proceed(MethodInvocation call, Term term) throws Throwable {
+        CurrentTerm current = CurrentTerm.enter(term);
+        try {
+            return call.proceed();
+        } finally {
+            current.leave();
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.mandate.spring.boot;
+
+import java.lang.reflect.Method;
+import org.springframework.util.ClassUtils;
+
+/** A {@link LeaderOnly} method was called on an instance that does not lead. It has not run. */
+public final class NotLeaderException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    NotLeaderException(Method method, String election) {
+        super(ClassUtils.getQualifiedMethodName(method) + " runs only on the leader of election " + election
+                + ": call the leader, or try again later");
+    }
+}

@@ -1,0 +1,47 @@
+package io.mandate.spring.boot;
+
+import io.mandate.election.Term;
+import java.util.concurrent.CountDownLatch;
+
+/** The calls of {@link LeaderOnly} methods in one term. Thread-safe. */
+final class TermCalls {
+    private final Term term;
+    private final CountDownLatch returned = new CountDownLatch(1);
+    private int running;
+    private boolean closed;
+
+    TermCalls(Term term) {
+        this.term = term;
+    }
+
+    Term term() {
+        return term;
+    }
+
+    /** False if no call may begin any more. */
+    synchronized boolean enter() {
+        if (closed || term.remaining().isZero()) {
+            return false;
+        }
+        running++;
+        return true;
+    }
+
+    synchronized void leave() {
+        if (--running == 0 && closed) {
+            returned.countDown();
+        }
+    }
+
+    synchronized void close() {
+        closed = true;
+        if (running == 0) {
+            returned.countDown();
+        }
+    }
+
+    /** Waits until it is closed, and all calls have returned. */
+    void await() throws InterruptedException {
+        returned.await();
+    }
+}

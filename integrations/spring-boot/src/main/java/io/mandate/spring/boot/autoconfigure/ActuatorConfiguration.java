@@ -1,0 +1,62 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.ApplicationCandidates;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * The endpoint and the health contributor. Boot 4 has moved the types of health, so there is a contributor for each
+ * line.
+ */
+@Configuration(proxyBeanMethods = false)
+class ActuatorConfiguration {
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+    static class Endpoints {
+        @Bean
+        @ConditionalOnAvailableEndpoint
+        MandateEndpoint mandateEndpoint(LeaseStore store, ApplicationCandidates candidates) {
+            return new MandateEndpoint(store, candidates);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(org.springframework.boot.actuate.health.HealthIndicator.class)
+    @org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator("mandate")
+    static class HealthOfBoot3 {
+        @Bean
+        @ConditionalOnMissingBean(name = "mandateHealthIndicator")
+        org.springframework.boot.actuate.health.HealthIndicator mandateHealthIndicator(
+                LeaseStore store, ApplicationCandidates candidates) {
+            return () -> {
+                StoreHealth health = StoreHealth.of(store, candidates);
+                return org.springframework.boot.actuate.health.Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
+            };
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(HealthIndicator.class)
+    @ConditionalOnEnabledHealthIndicator("mandate")
+    static class HealthOfBoot4 {
+        @Bean
+        @ConditionalOnMissingBean(name = "mandateHealthIndicator")
+        HealthIndicator mandateHealthIndicator(LeaseStore store, ApplicationCandidates candidates) {
+            return () -> {
+                StoreHealth health = StoreHealth.of(store, candidates);
+                return Health.status(health.status())
+                        .withDetails(health.details())
+                        .build();
+            };
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.store.LeaseStore;
+import io.mandate.server.AutoCompaction;
+import io.mandate.server.Node;
+import io.mandate.server.NodeOptions;
+import io.mandate.store.etcd.EtcdStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** A node within the application. A class of its own, because its dependencies are optional. */
+final class EmbeddedStore {
+    /** Elections read no history, and without compaction it would fill the node. */
+    private static final Duration HISTORY = Duration.ofHours(1);
+
+    private final Node node;
+
+    /** Does not wait for the other nodes, whose applications may start only when this one has. */
+    EmbeddedStore(Path directory, StoreProperties.Embedded properties) throws IOException {
+        this.node = Node.start(NodeOptions.builder(properties.name(), directory)
+                .listenClientUrls(List.of(properties.listenClientUrl()))
+                .listenPeerUrl(properties.listenPeerUrl())
+                .initialCluster(properties.initialCluster())
+                .autoCompaction(new AutoCompaction.Periodic(HISTORY))
+                .build());
+        node.failure().runAfterEitherAsync(node.removal(), node::close);
+    }
+
+    LeaseStore connect() {
+        return EtcdStore.on(node.inProcess().channel());
+    }
+
+    void close() {
+        node.close();
+    }
+}

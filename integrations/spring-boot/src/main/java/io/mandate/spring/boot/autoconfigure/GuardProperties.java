@@ -1,0 +1,50 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
+import io.mandate.spring.boot.MandateConfigurationException;
+import java.time.Duration;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties of guards on the application's data source.
+ *
+ * @param createTables Whether to create the guards' two tables if they are missing.
+ * @param schema Schema of the tables. Defaults to that of the connection.
+ * @param lockTimeout How long a write waits for those before it, in whole seconds.
+ * @param idleTransactionTimeout On PostgreSQL, after how long the database ends the guarded transaction of a paused
+ *     leader, which blocks the next one.
+ * @param retentionAge How long operations are remembered.
+ * @param retentionCount How many operations of a resource are remembered at most.
+ */
+@ConfigurationProperties(prefix = "mandate.guard", ignoreUnknownFields = false)
+public record GuardProperties(
+        @DefaultValue("true") boolean createTables,
+        @Nullable String schema,
+        @DefaultValue("10s") Duration lockTimeout,
+        @Nullable Duration idleTransactionTimeout,
+        @DefaultValue("7d") Duration retentionAge,
+        @DefaultValue("100000") int retentionCount) {
+    JdbcGuard guard(DataSource dataSource, String resource) {
+        try {
+            JdbcGuardBuilder builder = JdbcGuard.on(dataSource)
+                    .resource(resource)
+                    .lockTimeout(lockTimeout)
+                    .retention(retentionAge, retentionCount);
+            Optional.ofNullable(schema).ifPresent(builder::schema);
+            Optional.ofNullable(idleTransactionTimeout).ifPresent(builder::idleTransactionTimeout);
+            JdbcGuard guard = builder.build();
+            if (createTables) {
+                guard.createTables();
+            }
+            return guard;
+        } catch (IllegalArgumentException | GuardException refused) {
+            throw new MandateConfigurationException(refused, "Check the properties mandate.guard.*.");
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.ElectionRuntime;
+import io.mandate.election.internal.runtime.RuntimeAccess;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.micrometer.ElectionMetrics;
+import io.mandate.shedlock.MandateLockProvider;
+import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.Elections;
+import io.mandate.spring.boot.LeaderAnnotationsConfiguration;
+import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.jdbc.TransactionalGuard;
+import io.mandate.spring.boot.jdbc.TransactionalGuards;
+import io.mandate.spring.integration.MandateLockRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The store, the application's candidates, and the beans for whichever of JDBC, Micrometer, ShedLock and Spring
+ * Integration it has.
+ */
+@AutoConfiguration
+@EnableConfigurationProperties(MandateProperties.class)
+@Import({StoreConfiguration.class, LeaderAnnotationsConfiguration.class, ActuatorConfiguration.class})
+public class MandateAutoConfiguration {
+    private static final String THREADS = "mandate-task-";
+
+    @Bean(destroyMethod = "")
+    @ConditionalOnMissingBean
+    ElectionRuntime mandateRuntime() {
+        return ElectionRuntime.create();
+    }
+
+    /**
+     * Takes the store, so that it runs before that is closed. Does not wait for ever: work may have called
+     * {@code System.exit}.
+     */
+    @Bean
+    @Lazy(false)
+    DisposableBean mandateRuntimeShutdown(ElectionRuntime runtime, LeaseStore store, Environment environment) {
+        return () -> runtime.closeAsync().get(stopTimeout(environment).toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static Duration stopTimeout(Environment environment) {
+        return DurationStyle.detectAndParse(
+                environment.getProperty("spring.lifecycle.timeout-per-shutdown-phase", "30s"));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Elections mandateElections(
+            LeaseStore store, ElectionRuntime runtime, MandateProperties properties, ApplicationContext context) {
+        Executor threads = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false)
+                        && Runtime.version().feature() >= 21
+                ? new VirtualThreadTaskExecutor(THREADS)
+                : RuntimeAccess.driverOf(runtime).workers();
+        Executor withClasses = task -> threads.execute(() -> runWith(context.getClassLoader(), task));
+        return name -> properties
+                .describe(store, name)
+                .runtime(runtime)
+                .executor(withClasses)
+                .shutdownHook(false);
+    }
+
+    private static void runWith(@Nullable ClassLoader classes, Runnable task) {
+        ClassLoader before = ClassUtils.overrideThreadContextClassLoader(classes);
+        try {
+            task.run();
+        } finally {
+            ClassUtils.overrideThreadContextClassLoader(before);
+        }
+    }
+
+    @Bean
+    ApplicationCandidates mandateCandidates(
+            Elections elections, MandateProperties properties, ApplicationContext context) {
+        return new ApplicationCandidates(
+                elections,
+                defaultElection(properties, context.getEnvironment()),
+                stopTimeout(context.getEnvironment()),
+                context);
+    }
+
+    private static String defaultElection(MandateProperties properties, Environment environment) {
+        return Objects.requireNonNullElse(
+                properties.election(), environment.getProperty("spring.application.name", ""));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(JdbcTemplate.class)
+    @EnableConfigurationProperties(GuardProperties.class)
+    static class Guards {
+        /** Lazy, so that only an application that asks for it needs one data source and one transaction manager. */
+        @Bean
+        @Lazy
+        @ConditionalOnMissingBean
+        @DependsOnDatabaseInitialization
+        TransactionalGuards mandateGuards(
+                DataSource dataSource, PlatformTransactionManager transactions, GuardProperties properties) {
+            return resource -> new TransactionalGuard(properties.guard(dataSource, resource), dataSource, transactions);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class Meters {
+        @Bean
+        @ConditionalOnMissingBean
+        ElectionMetrics mandateMetrics(ElectionRuntime runtime) {
+            return new ElectionMetrics(runtime);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MandateLockProvider.class)
+    static class ShedLock {
+        @Bean
+        @ConditionalOnMissingBean(LockProvider.class)
+        MandateLockProvider mandateLockProvider(LeaseStore store) {
+            return new MandateLockProvider(store);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MandateLockRegistry.class)
+    static class Integration {
+        @Bean
+        @ConditionalOnMissingBean(LockRegistry.class)
+        MandateLockRegistry mandateLockRegistry(Elections elections) {
+            try {
+                return new MandateLockRegistry(() -> elections.named("locks"), "locks");
+            } catch (IllegalArgumentException refused) {
+                throw new MandateConfigurationException(refused, "Correct the properties mandate.* of the locks.");
+            }
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.spring.boot.MandateConfigurationException;
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+
+/** Reports what is wrong and what to do, in place of a stack trace. */
+final class MandateFailureAnalyzer extends AbstractFailureAnalyzer<MandateConfigurationException> {
+    @Override
+    protected FailureAnalysis analyze(Throwable failure, MandateConfigurationException cause) {
+        return new FailureAnalysis(cause.problem(), cause.remedy(), cause);
+    }
+}

@@ -1,0 +1,53 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.Election;
+import io.mandate.election.ElectionBuilder;
+import io.mandate.election.store.LeaseStore;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties of elections.
+ *
+ * @param election Name of the default election. Defaults to 'spring.application.name'.
+ * @param candidate Name of this instance, for people. Defaults to the host's name and the process' id.
+ * @param ttl Time to live of the lease: how long a dead leader may go unnoticed.
+ * @param drainTimeout How long jobs, calls and beans may take to finish in a hand-over. Keep it below
+ *     'spring.lifecycle.timeout-per-shutdown-phase'.
+ * @param priority Priority of this instance, 0 to 100. A leader hands over to a candidate with a higher one.
+ * @param elections Settings of single elections and locks, by name.
+ */
+@ConfigurationProperties("mandate")
+public record MandateProperties(
+        @Nullable String election,
+        @DefaultValue("") String candidate,
+        @DefaultValue("5s") Duration ttl,
+        @DefaultValue("20s") Duration drainTimeout,
+        @DefaultValue("0") int priority,
+        @DefaultValue Map<String, Overrides> elections) {
+    /**
+     * What differs in one election.
+     *
+     * @param ttl Time to live of the lease.
+     * @param drainTimeout How long work may take to finish in a hand-over.
+     * @param priority Priority of this instance, 0 to 100.
+     */
+    public record Overrides(
+            @Nullable Duration ttl,
+            @Nullable Duration drainTimeout,
+            @Nullable Integer priority) {}
+
+    ElectionBuilder describe(LeaseStore store, String name) {
+        Overrides own = elections.getOrDefault(name, new Overrides(null, null, null));
+        return Election.on(store)
+                .name(name)
+                .candidate(candidate)
+                .ttl(Objects.requireNonNullElse(own.ttl, ttl))
+                .drainTimeout(Objects.requireNonNullElse(own.drainTimeout, drainTimeout))
+                .priority(Objects.requireNonNullElse(own.priority, priority));
+    }
+}

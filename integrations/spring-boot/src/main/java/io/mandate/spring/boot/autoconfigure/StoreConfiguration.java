@@ -1,0 +1,106 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreException;
+import io.mandate.election.store.Stores;
+import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.store.jdbc.JdbcOptions;
+import io.mandate.store.jdbc.JdbcStore;
+import jakarta.annotation.PreDestroy;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.util.ClassUtils;
+
+/** The store that the properties describe, unless the application has a bean of its own. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnMissingBean(LeaseStore.class)
+@EnableConfigurationProperties(StoreProperties.class)
+class StoreConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreConfiguration.class);
+
+    private @Nullable EmbeddedStore embedded;
+
+    @Bean
+    LeaseStore mandateStore(
+            StoreProperties properties, ObjectProvider<DataSource> dataSources, ConfigurableListableBeanFactory beans) {
+        try {
+            LeaseStore store = open(properties, dataSources, Objects.requireNonNull(beans.getBeanClassLoader()));
+            for (String dataSource : beans.getBeanNamesForType(DataSource.class, false, false)) {
+                beans.registerDependentBean(dataSource, "mandateStore"); // so that it is closed later
+            }
+            LOG.info("store-opened store=\"{}\"", store.guarantees().store());
+            return store;
+        } catch (IllegalArgumentException | StoreException | IOException refused) {
+            throw new MandateConfigurationException(refused, "Check the properties mandate.store.*.");
+        }
+    }
+
+    private LeaseStore open(StoreProperties properties, ObjectProvider<DataSource> dataSources, ClassLoader classes)
+            throws IOException {
+        String url = properties.url();
+        String directory = properties.embedded().dataDir();
+        if (url != null && directory != null) {
+            throw new IllegalArgumentException("url and embedded.data-dir name two stores: remove one");
+        }
+        if (url != null) {
+            if (url.matches("(?i)(etcd|http)s?:.*")) {
+                requireEtcdClient(classes);
+            }
+            return Stores.open(url, properties.timeout(), classes);
+        }
+        if (directory != null) {
+            require("io.mandate.server.Node", classes, "Add the dependency io.mandate:mandate-server.");
+            requireEtcdClient(classes);
+            embedded = new EmbeddedStore(Path.of(directory), properties.embedded());
+            return embedded.connect();
+        }
+        return on(dataSources.getIfUnique(), properties);
+    }
+
+    private static void requireEtcdClient(ClassLoader classes) {
+        require("io.mandate.store.etcd.EtcdStore", classes, "Add the dependency io.mandate:mandate-store-etcd.");
+        require("io.netty.channel.IoHandler", classes, "Set the Maven or Gradle property netty.version to one of 4.2.");
+    }
+
+    private static void require(String type, ClassLoader classes, String remedy) {
+        if (!ClassUtils.isPresent(type, classes)) {
+            throw new MandateConfigurationException("The store needs the class " + type + ".", remedy);
+        }
+    }
+
+    private static LeaseStore on(@Nullable DataSource dataSource, StoreProperties properties) {
+        if (dataSource == null) {
+            throw new MandateConfigurationException(
+                    "Elections need a store, and there is no mandate.store.url and no single or primary DataSource.",
+                    "Set mandate.store.url, as to etcd://host:2379 or kubernetes:, or define a"
+                            + " DataSource or a LeaseStore. In a test, use @AutoConfigureMandate.");
+        }
+        StoreProperties.Jdbc jdbc = properties.jdbc();
+        return JdbcStore.on(
+                dataSource,
+                new JdbcOptions(
+                        jdbc.table(),
+                        jdbc.replication(),
+                        properties.timeout(),
+                        jdbc.notifications() ? dataSource : null));
+    }
+
+    /** After the store, which was made later. */
+    @PreDestroy
+    void stopNode() {
+        if (embedded != null) {
+            embedded.close();
+        }
+    }
+}

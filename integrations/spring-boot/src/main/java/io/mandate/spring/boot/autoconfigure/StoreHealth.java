@@ -1,0 +1,43 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.ApplicationCandidates;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Up if the store answers a read now. Leading or not makes no difference. */
+record StoreHealth(String status, Map<String, Object> details) {
+    /** Stores have shorter timeouts of their own. */
+    private static final long ANSWER_SECONDS_MAX = 5;
+
+    static StoreHealth of(LeaseStore store, ApplicationCandidates candidates) {
+        SortedMap<String, String> states = new TreeMap<>();
+        candidates
+                .all()
+                .forEach(candidate -> candidate
+                        .election()
+                        .ifPresent(election -> states.put(
+                                election.name(), election.health().state().name())));
+        Map<String, Object> details =
+                new TreeMap<>(Map.of("store", store.guarantees().store(), "elections", states));
+        // Among the keys of an election, which a user with few permissions may read too.
+        String key = (states.isEmpty() ? "mandate" : states.firstKey()) + "/health";
+        await(store.read(key), details);
+        return new StoreHealth(details.containsKey("error") ? "DOWN" : "UP", details);
+    }
+
+    /** Waits for the store; its failure becomes the entry "error" of the report. */
+    static void await(CompletionStage<?> answer, Map<String, Object> report) {
+        try {
+            answer.toCompletableFuture()
+                    .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                    .join();
+        } catch (CompletionException failed) {
+            report.put("error", String.valueOf(failed.getCause()));
+        }
+    }
+}

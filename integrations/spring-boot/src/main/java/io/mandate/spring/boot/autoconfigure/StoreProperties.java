@@ -1,0 +1,54 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.store.jdbc.Replication;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties of the store. A misspelt one is refused, because that instance would elect in another store.
+ *
+ * @param url Address of the store, as 'etcd://host:2379' or 'kubernetes:'. Without one, the application's DataSource is
+ *     the store.
+ * @param timeout Time limit of one request.
+ * @param jdbc The store on the application's DataSource.
+ * @param embedded A node of Mandate within the application.
+ */
+@ConfigurationProperties(prefix = "mandate.store", ignoreUnknownFields = false)
+public record StoreProperties(
+        @Nullable String url,
+        @DefaultValue("1s") Duration timeout,
+        @DefaultValue Jdbc jdbc,
+        @DefaultValue Embedded embedded) {
+    /**
+     * The store on the application's data source.
+     *
+     * @param table Name of the table, also with its schema.
+     * @param replication Whether a failover of the database may lose commits.
+     * @param notifications Whether to hear of changes at once, on PostgreSQL, for one connection of the pool. A
+     *     hand-over then takes milliseconds.
+     */
+    public record Jdbc(
+            @DefaultValue("mandate") String table,
+            @DefaultValue("undeclared") Replication replication,
+            @DefaultValue("false") boolean notifications) {}
+
+    /**
+     * A node within the application.
+     *
+     * @param dataDir Directory of the node's data. Setting it starts the node.
+     * @param name Name of the node in the initial cluster.
+     * @param listenClientUrl Where the node serves other clients, its console and its metrics.
+     * @param listenPeerUrl Where the node listens for the others.
+     * @param initialCluster Peer URLs of all nodes, by name. Without them the node is alone, and each instance leads.
+     */
+    public record Embedded(
+            @Nullable String dataDir,
+            @DefaultValue("default") String name,
+            @DefaultValue("http://localhost:2379") URI listenClientUrl,
+            @DefaultValue("http://localhost:2380") URI listenPeerUrl,
+            @DefaultValue Map<String, URI> initialCluster) {}
+}

@@ -1,0 +1,5 @@
+/** Guards within Spring's transactions. */
+@NullMarked
+package io.mandate.spring.boot.jdbc;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,127 @@
+package io.mandate.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.election.LockHandle;
+import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.StaleTokenException;
+import io.mandate.spring.boot.jdbc.TransactionalGuard;
+import io.mandate.spring.boot.jdbc.TransactionalGuards;
+import java.util.List;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+@Tag("integration")
+class TransactionalGuardTest {
+    @EnableTransactionManagement
+    static class Database {
+        @Bean
+        DataSource dataSource() {
+            return new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        }
+
+        @Bean
+        PlatformTransactionManager transactions(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
+
+        @Transactional
+        public void inTransaction(Runnable work) {
+            work.run();
+        }
+    }
+
+    @AutoClose
+    private final Instances instances = new Instances();
+
+    private final ApplicationContext context = instances.start("", Database.class);
+    private final Database database = context.getBean(Database.class);
+    private final JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+    private final TransactionalGuard guard =
+            context.getBean(TransactionalGuards.class).of("invoices");
+    private final LockHandle lock = context.getBean(Elections.class)
+            .named("billing")
+            .lock()
+            .acquireAsync()
+            .join();
+
+    @BeforeEach
+    void createTable() {
+        jdbc.execute("CREATE TABLE invoice (name VARCHAR)");
+    }
+
+    @AfterEach
+    void unlock() {
+        lock.close();
+    }
+
+    private String insert(String name) {
+        jdbc.update("INSERT INTO invoice VALUES (?)", name);
+        return name;
+    }
+
+    private List<String> invoices() {
+        return jdbc.queryForList("SELECT name FROM invoice", String.class);
+    }
+
+    @Test
+    void anOperationIsRecordedWithTheCallersCommitAndNotWithout() {
+        TransactionTemplate template = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+        template.executeWithoutResult(transaction -> {
+            guard.once(lock.term(), "november", () -> insert("undone"));
+            transaction.setRollbackOnly();
+        });
+        database.inTransaction(() -> guard.once(lock.term(), "november", () -> insert("first")));
+
+        String repeated = template.execute(transaction -> guard.once(lock.term(), "november", () -> insert("second")));
+
+        assertThat(invoices()).containsExactly("first").contains(repeated);
+    }
+
+    @Test
+    void aStaleLeaderThatCatchesTheRefusalWritesNothing() {
+        database.inTransaction(() -> guard.fence(lock.term()));
+        jdbc.update("UPDATE mandate_fence SET token = token + 1");
+
+        assertThatThrownBy(() -> database.inTransaction(() -> {
+                    assertThatThrownBy(() -> guard.fence(lock.term())).isInstanceOf(StaleTokenException.class);
+                    insert("stale");
+                }))
+                .isInstanceOf(UnexpectedRollbackException.class);
+
+        assertThat(invoices()).isEmpty();
+    }
+
+    @Test
+    void aTermThatEndsBeforeTheCommitWritesNothing() {
+        assertThatThrownBy(() -> database.inTransaction(() -> {
+                    guard.fence(lock.term());
+                    insert("late");
+                    lock.close();
+                }))
+                .isInstanceOf(TermEndedException.class);
+
+        assertThat(invoices()).isEmpty();
+    }
+
+    @Test
+    void aGuardOutsideOfATransactionIsRefused() {
+        assertThatThrownBy(() -> guard.fence(lock.term())).hasMessageContaining("@Transactional");
+    }
+}

@@ -1,0 +1,100 @@
+package io.mandate.spring.integration;
+
+import io.mandate.election.Election;
+import io.mandate.election.ElectionBuilder;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationEventPublisherAware;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
+
+/**
+ * Campaigns for the role of a {@link Candidate}, and publishes {@code OnGrantedEvent} and {@code OnRevokedEvent}, by
+ * which Spring Integration starts and stops the endpoints of that role. The next leader begins when they have stopped.
+ * The context in callbacks and events is a {@link TermContext}.
+ *
+ * <p>{@link Candidate#onGranted} may last for the whole term: it is interrupted when it must return. Thread-safe.
+ */
+public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
+    private final ElectionBuilder builder;
+    private final Candidate candidate;
+    private final DefaultLeaderEventPublisher events = new DefaultLeaderEventPublisher();
+    private volatile @Nullable Election election;
+
+    /**
+     * An initiator for the election that has the name of the candidate's role.
+     *
+     * @param builder describes store and time to live, as {@code Election.on(store)}; it belongs to the initiator from
+     *     now on
+     */
+    public LeaderInitiator(ElectionBuilder builder, Candidate candidate) {
+        this.builder =
+                builder.name(candidate.getRole()).candidate(candidate.getId()).shutdownHook(false);
+        this.candidate = candidate;
+    }
+
+    @Override
+    public void setApplicationEventPublisher(ApplicationEventPublisher publisher) {
+        events.setApplicationEventPublisher(publisher);
+    }
+
+    @Override
+    public synchronized void start() {
+        if (election == null) {
+            Election joined = builder.join();
+            joined.runInEveryTerm(term -> lead(new TermContext(joined, term)));
+            election = joined;
+        }
+    }
+
+    private void lead(TermContext context) throws ExecutionException {
+        CompletableFuture<Void> resignRequested = context.term().resignRequested();
+        FutureTask<Boolean> granted = new FutureTask<>(() -> {
+            candidate.onGranted(context);
+            return true;
+        });
+        resignRequested.thenRun(() -> granted.cancel(true));
+        try {
+            events.publishOnGranted(this, context, context.getRole());
+            granted.run();
+            granted.get();
+            resignRequested.get();
+        } catch (InterruptedException | CancellationException finished) {
+            // The term is over, or the candidate must hand over.
+        } finally {
+            // Endpoints wait while they stop.
+            Thread.interrupted();
+            try {
+                events.publishOnRevoked(this, context, context.getRole());
+            } finally {
+                candidate.onRevoked(context);
+            }
+        }
+    }
+
+    @Override
+    public void stop() {
+        leave().join();
+    }
+
+    @Override
+    public void stop(Runnable stopped) {
+        leave().thenRun(stopped);
+    }
+
+    private synchronized CompletableFuture<Void> leave() {
+        Election left = election;
+        election = null;
+        return left == null ? CompletableFuture.completedFuture(null) : left.closeAsync();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return election != null;
+    }
+}

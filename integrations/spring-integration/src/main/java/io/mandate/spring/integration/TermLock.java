@@ -1,0 +1,163 @@
+package io.mandate.spring.integration;
+
+import io.mandate.election.DistributedLock;
+import io.mandate.election.LockHandle;
+import io.mandate.election.Term;
+import io.mandate.election.TermEndedException;
+import java.time.Duration;
+import java.util.ConcurrentModificationException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+import org.springframework.dao.CannotAcquireLockException;
+
+/**
+ * A lock of a {@link MandateLockRegistry}. It can be lost while it is held, so pass its {@link #term} to a guard.
+ * Acquiring a lost lock again, before it is unlocked, fails with a {@link io.mandate.election.TermEndedException}.
+ * Thread-safe.
+ */
+public final class TermLock implements Lock {
+    private static final long ANSWER_SECONDS_MAX = 10;
+
+    record Owner(String lock, Thread thread) {}
+
+    record Holding(LockHandle handle, int count) {}
+
+    private final String name;
+    private final Supplier<DistributedLock> locks;
+    private final Map<Owner, Holding> holdings;
+
+    TermLock(String name, Supplier<DistributedLock> locks, Map<Owner, Holding> holdings) {
+        this.name = name;
+        this.locks = locks;
+        this.holdings = holdings;
+    }
+
+    /**
+     * The term of this thread's acquisition.
+     *
+     * @throws IllegalMonitorStateException if it has not acquired the lock
+     */
+    public Term term() {
+        return holding().handle.term();
+    }
+
+    /** Waits also while the store does not answer. */
+    @Override
+    public void lock() {
+        if (!reenter()) {
+            try (DistributedLock lock = locks.get()) {
+                hold(lock.acquireAsync().join());
+            }
+        }
+    }
+
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+        boolean unused = tryLock(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Acquires the lock if no other holds it or waits for it.
+     *
+     * @throws CannotAcquireLockException if the store does not answer within 10 s
+     */
+    @Override
+    public boolean tryLock() {
+        if (reenter()) {
+            return true;
+        }
+        DistributedLock lock = locks.get();
+        try {
+            hold(lock.tryAcquireAsync()
+                    .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
+                    .join());
+            return true;
+        } catch (CancellationException taken) {
+            return false;
+        } catch (CompletionException late) {
+            throw new CannotAcquireLockException(
+                    "lock " + name + ": no answer of the store within " + ANSWER_SECONDS_MAX + " s; the log says why",
+                    late);
+        } finally {
+            lock.closeAsync();
+        }
+    }
+
+    /** The time includes the store's answers; zero or less is {@link #tryLock()}. */
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        if (time <= 0 || holdings.containsKey(owner())) {
+            return tryLock();
+        }
+        DistributedLock lock = locks.get();
+        try {
+            Optional<LockHandle> handle = lock.tryAcquire(Duration.ofNanos(unit.toNanos(time)));
+            handle.ifPresent(this::hold);
+            return handle.isPresent();
+        } finally {
+            lock.closeAsync();
+        }
+    }
+
+    /**
+     * Unlocks.
+     *
+     * @throws ConcurrentModificationException after that, if the lock had been lost: as Spring's own registries do
+     * @throws IllegalMonitorStateException if this thread has not acquired it
+     */
+    @Override
+    public void unlock() {
+        Holding holding = holding();
+        if (holding.count > 1) {
+            holdings.put(owner(), new Holding(holding.handle, holding.count - 1));
+            return;
+        }
+        holdings.remove(owner());
+        try (LockHandle handle = holding.handle) {
+            handle.term().requireValid(Duration.ZERO);
+        } catch (TermEndedException lost) {
+            throw new ConcurrentModificationException(
+                    "lock " + name + " was lost while it was held: check what was written without a guard", lost);
+        }
+    }
+
+    /** Not supported. */
+    @Override
+    public Condition newCondition() {
+        throw new UnsupportedOperationException("a lock in a store has no conditions");
+    }
+
+    private boolean reenter() {
+        Holding holding = holdings.get(owner());
+        if (holding != null) {
+            holding.handle.term().requireValid(Duration.ZERO);
+            holdings.put(owner(), new Holding(holding.handle, holding.count + 1));
+        }
+        return holding != null;
+    }
+
+    private void hold(LockHandle handle) {
+        holdings.put(owner(), new Holding(handle, 1));
+    }
+
+    private Holding holding() {
+        Holding holding = holdings.get(owner());
+        if (holding == null) {
+            throw new IllegalMonitorStateException("this thread has not acquired lock " + name);
+        }
+        return holding;
+    }
+
+    private Owner owner() {
+        return new Owner(name, Thread.currentThread());
+    }
+}

@@ -1,0 +1,22 @@
+# Without TLS or users a node serves everybody who reaches it.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: mandate
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: mandate
+  policyTypes: [Ingress]
+  ingress:
+    # Clients: the pods of this namespace.
+    - from:
+        - podSelector: {}
+      ports:
+        - port: 2379
+    - from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: mandate
+      ports:
+        - port: 2380
