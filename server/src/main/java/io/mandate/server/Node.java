@@ -75,7 +75,14 @@ public final class Node implements AutoCloseable {
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-housekeeping", true));
         parts.add(scheduler::shutdownNow);
         EtcdApi api = parts.add(new EtcdApi(
-                groups, host.members(), options.raft(), options.api(), options.auth(), refusals, scheduler));
+                groups,
+                host.members(),
+                host::reportOf,
+                options.raft(),
+                options.api(),
+                options.auth(),
+                refusals,
+                scheduler));
         NodeMetrics metrics = parts.add(new NodeMetrics(host));
         EtcdMetrics.addTo(etcdMetrics, host, groups, api);
         host.failure().thenAccept(failure::complete);

@@ -19,6 +19,7 @@ import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.SpaceQuota;
+import io.mandate.server.etcd.console.Consoles;
 import io.mandate.server.etcd.kv.KvService;
 import io.mandate.server.etcd.kv.PhysicalCompaction;
 import io.mandate.server.etcd.kv.RequestTranslation;
@@ -33,6 +34,7 @@ import io.mandate.server.loop.WorkerPools;
 import io.mandate.server.meter.OperationCount;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.raft.ClusterMembers;
+import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.watch.WatchHub;
@@ -73,6 +75,7 @@ public final class EtcdApi implements AutoCloseable {
     private final List<Replica> replicas;
     private final AccessControl access;
     private final Logins logins;
+    private final Consoles consoles;
     private final @Nullable AuditLog audit;
     private final List<ServerServiceDefinition> services;
     private final List<OperationCount> reads;
@@ -92,6 +95,7 @@ public final class EtcdApi implements AutoCloseable {
     public EtcdApi(
             List<Group> groups,
             ClusterMembers members,
+            NodeReport.Source reports,
             RaftSettings raft,
             EtcdApiOptions options,
             AuthOptions auth,
@@ -106,6 +110,7 @@ public final class EtcdApi implements AutoCloseable {
         this.access = new AccessControl(groupZero, tokens, auth.certificateUsers(), signatures, scheduler);
         this.logins = new Logins(groupZero, tokens, new Passwords(auth.bcryptCost()), hashing, refusals);
         this.audit = auth.auditLog() == null ? null : new AuditLog(auth.auditLog());
+        this.consoles = new Consoles(replicas, members, reports, access);
         groupZero.addListener(tokens);
         groupZero.addListener(access);
         List<RequireLeaderStreams> requireLeaderStreams = groups.stream()
@@ -165,6 +170,7 @@ public final class EtcdApi implements AutoCloseable {
                         new AuthService(replicas, access, logins, headers),
                         new ElectionService(replica, hub, access, headers, quota, requireLeaderStreams),
                         new LockService(replica, hub, access, headers, quota),
+                        consoles.service(replica, group.keeper),
                         new HealthStatusManager().getHealthService())
                 .map(service -> ServerInterceptors.intercept(service, innermostFirst))
                 .toList();
@@ -198,6 +204,7 @@ public final class EtcdApi implements AutoCloseable {
     @Override
     public void close() {
         Stream.of(largeReads, hashing, signatures).forEach(ThreadPoolExecutor::shutdownNow);
+        consoles.close();
         if (audit != null) {
             audit.close();
         }

@@ -171,7 +171,7 @@ public final class ClientPort implements AutoCloseable {
 
     /** The pages by path. */
     private static Map<String, Page> pages(Content content) {
-        Map<String, Page> pages = new HashMap<>();
+        Map<String, Page> pages = new HashMap<>(ConsolePages.all());
         JsonObject version = new JsonObject();
         version.addProperty("etcdserver", content.etcdVersion());
         version.addProperty("etcdcluster", content.etcdVersion().replaceFirst("\\.\\d+$", ".0"));

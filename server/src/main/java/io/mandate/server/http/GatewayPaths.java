@@ -7,6 +7,7 @@ import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.WatchGrpc;
+import io.mandate.etcdapi.console.ConsoleGrpc;
 import io.mandate.etcdapi.election.ElectionGrpc;
 import io.mandate.etcdapi.lock.LockGrpc;
 import java.util.Map;
@@ -68,7 +69,8 @@ public final class GatewayPaths {
             Map.entry("election/observe", ElectionGrpc.getObserveMethod()),
             Map.entry("election/resign", ElectionGrpc.getResignMethod()),
             Map.entry("lock/lock", LockGrpc.getLockMethod()),
-            Map.entry("lock/unlock", LockGrpc.getUnlockMethod()));
+            Map.entry("lock/unlock", LockGrpc.getUnlockMethod()),
+            Map.entry("mandate/console", ConsoleGrpc.getObserveMethod()));
 
     private GatewayPaths() {}
 

@@ -17,12 +17,14 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the response to one request, whole or in chunks. Runs on the connection's loop. */
@@ -34,9 +36,17 @@ final class HttpExchange {
 
     private static final String ANY_ORIGIN = "*";
 
+    /** A page loads nothing from elsewhere, runs no script that a value may contain, and is in no frame. */
+    private static final String PAGE_POLICY =
+            "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    /** Hosts that no foreign name server can point at this node (DNS rebinding). */
+    private static final Pattern LITERAL_HOST = Pattern.compile("(localhost|[\\d.]+|\\[[\\p{XDigit}:.]+])(:\\d+)?");
+
     private final Channel channel;
     private final @Nullable String origin;
     private final Set<String> origins;
+    private final boolean fromOtherPage;
     private final boolean keepAlive;
     private final Runnable next;
     private boolean chunked;
@@ -50,9 +60,22 @@ final class HttpExchange {
         this.channel = channel;
         this.origin = request.headers().get(HttpHeaderNames.ORIGIN);
         this.origins = origins;
+        this.fromOtherPage = origin != null && !isOwn(origin, request.headers().get(HttpHeaderNames.HOST, ""));
         this.keepAlive =
                 HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
         this.next = next;
+    }
+
+    private boolean isOwn(String pageOrigin, String host) {
+        return channel.pipeline().get(SslHandler.class) != null
+                ? pageOrigin.equals("https://" + host)
+                : pageOrigin.equals("http://" + host)
+                        && LITERAL_HOST.matcher(host).matches();
+    }
+
+    /** Whether a page other than this node's console has sent the request. */
+    boolean isFromOtherPage() {
+        return fromOtherPage;
     }
 
     Channel channel() {
@@ -61,7 +84,7 @@ final class HttpExchange {
 
     /** Whether a page has sent the request that must not. */
     boolean isFromForeignOrigin() {
-        return origin != null && !origins.contains(ANY_ORIGIN) && !origins.contains(origin);
+        return fromOtherPage && !origins.contains(ANY_ORIGIN) && !origins.contains(origin);
     }
 
     void send(Page.Response page) {
@@ -109,6 +132,9 @@ final class HttpExchange {
                 .set(HttpHeaderNames.DATE, DATE.format(Instant.now()))
                 .set("x-content-type-options", "nosniff")
                 .set(HttpHeaderNames.CONNECTION, keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
+        if (contentType.startsWith("text/html")) {
+            headers.set(HttpHeaderNames.CONTENT_SECURITY_POLICY, PAGE_POLICY);
+        }
         String allowed = origins.contains(ANY_ORIGIN) ? ANY_ORIGIN : origin;
         if (allowed != null && !isFromForeignOrigin()) {
             headers.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowed)

@@ -10,7 +10,6 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.mandate.server.loop.WorkerPools;
 import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.ssl.SslHandler;
 import java.io.InputStream;
@@ -65,7 +64,7 @@ final class JsonGateway implements AutoCloseable {
         Metadata metadata = metadata(request.headers());
         GatewayCall call = new GatewayCall(
                 descriptor,
-                attributes(request, exchange),
+                attributes(exchange),
                 exchange,
                 meters.newServerStreamTracer(descriptor.getFullMethodName(), metadata));
         int bytes = Math.min(request.content().readableBytes(), WAITING_BYTES_MAX);
@@ -110,12 +109,14 @@ final class JsonGateway implements AutoCloseable {
         return metadata;
     }
 
-    /** A browser presents its certificate for whichever page asks, so a request of a page is not that user's (CSRF). */
-    private static Attributes attributes(FullHttpRequest request, HttpExchange exchange) {
+    /**
+     * A browser presents its certificate for whichever page asks, so another page's request is not that user's (CSRF).
+     */
+    private static Attributes attributes(HttpExchange exchange) {
         Attributes.Builder attributes = Attributes.newBuilder()
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, exchange.channel().remoteAddress());
         SslHandler tls = exchange.channel().pipeline().get(SslHandler.class);
-        if (tls != null && !request.headers().contains(HttpHeaderNames.ORIGIN)) {
+        if (tls != null && !exchange.isFromOtherPage()) {
             attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
         }
         return attributes.build();

@@ -16,5 +16,8 @@ final class PeerMessages {
     /** Any answer shows that a member's process runs. */
     static final int IS_RUNNING = 20;
 
+    /** Asks for a {@link NodeReport}. */
+    static final int REPORT = 21;
+
     private PeerMessages() {}
 }

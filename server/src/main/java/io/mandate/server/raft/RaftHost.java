@@ -3,6 +3,7 @@ package io.mandate.server.raft;
 import io.mandate.raft.Configuration;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.loop.WorkerPools;
 import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.transport.PeerListener;
 import io.mandate.server.raft.transport.PeerTransport;
@@ -15,6 +16,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,9 @@ public final class RaftHost implements AutoCloseable {
     /** How long a stop waits for the loop, which a disk that does not respond can block. */
     private static final long LOOP_MILLIS_MAX = 1_000;
 
+    private static final int REPORTS_WAITING_MAX = 1_000;
+    private static final long REPORT_MILLIS_MAX = 1_000;
+
     private final ReplicaOptions options;
     private final Identity identity;
     private final EventLoopGroup loops;
@@ -50,6 +55,7 @@ public final class RaftHost implements AutoCloseable {
     /** Writes the log while its disk is slow. */
     private final ThreadPoolExecutor logWriter;
 
+    private final ThreadPoolExecutor reporter = WorkerPools.bounded("reports", 1, REPORTS_WAITING_MAX);
     private final RaftDriver driver;
     private final CompletableFuture<String> removal = new CompletableFuture<>();
     private @Nullable SegmentLog log;
@@ -125,6 +131,25 @@ public final class RaftHost implements AutoCloseable {
         return membership();
     }
 
+    /** What a member says of itself, this one or another. Fails after a second. */
+    public CompletableFuture<NodeReport> reportOf(long member) {
+        return member == options.memberId()
+                ? ownReport()
+                : transport
+                        .call(member, 0, PeerMessages.REPORT, new byte[0], REPORT_MILLIS_MAX)
+                        .thenApply(NodeReport::decode);
+    }
+
+    private CompletableFuture<NodeReport> ownReport() {
+        return CompletableFuture.completedFuture(logDirectory())
+                .thenApplyAsync(directory -> NodeReport.of(directory, replicas()), reporter)
+                .orTimeout(REPORT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    }
+
+    private Path logDirectory() {
+        return options.dataDirectory().resolve("log");
+    }
+
     private Membership membership() {
         return driver.membership();
     }
@@ -183,6 +208,7 @@ public final class RaftHost implements AutoCloseable {
         identity.initialize();
         Configuration initial = identity.isBootstrapped() ? options.initialConfiguration() : Configuration.EMPTY;
         driver.start(opened, initial);
+        transport.handle(0, PeerMessages.REPORT, request -> ownReport().thenApply(NodeReport::encode));
         transport.addListener(new PeerListener() {
             @Override
             public void connected(long member) {
@@ -211,7 +237,7 @@ public final class RaftHost implements AutoCloseable {
      */
     private SegmentLog openLog() {
         return SegmentLog.open(
-                options.dataDirectory().resolve("log"),
+                logDirectory(),
                 SegmentLogOptions.forGroups(options.settings().groups(), identity.isFresh()),
                 logForces);
     }
@@ -245,6 +271,7 @@ public final class RaftHost implements AutoCloseable {
                 .completeOnTimeout(null, LOOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .join();
         transport.close();
+        reporter.shutdownNow();
         background.shutdown();
         logWriter.shutdown();
         awaitLastWrite();

@@ -31,6 +31,7 @@ import io.mandate.etcdapi.AuthUserRevokeRoleRequest;
 import io.mandate.etcdapi.AuthenticateRequest;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.LeaseGrantRequest;
+import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.Permission;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.PutResponse;
@@ -41,6 +42,9 @@ import io.mandate.etcdapi.WatchCreateRequest;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.etcdapi.console.ConsoleGrpc;
+import io.mandate.etcdapi.console.View;
+import io.mandate.etcdapi.console.ViewRequest;
 import io.mandate.etcdapi.election.ElectionGrpc;
 import io.mandate.etcdapi.election.LeaderRequest;
 import io.mandate.etcdapi.election.LeaderResponse;
@@ -59,6 +63,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -201,6 +207,58 @@ class AccessTest {
             }
         }
         return request.build();
+    }
+
+    private BlockingClientCall<?, View> console(String token, ViewRequest.Section section, String prefix) {
+        return as(token, ConsoleGrpc.newBlockingV2Stub(api.channel))
+                .observe(ViewRequest.newBuilder()
+                        .setSection(section)
+                        .setKey(prefix)
+                        .setName("hidden")
+                        .build());
+    }
+
+    @Test
+    void theConsoleShowsAUserOnlyWhatThatUserMayRead() throws Exception {
+        KVGrpc.KVBlockingStub keys = as(root, KVGrpc.newBlockingStub(api.channel));
+        for (String election : List.of("app", "hidden", "hidden/0")) {
+            long lease = as(root, LeaseGrpc.newBlockingStub(api.channel))
+                    .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
+                    .getID();
+            keys.put(PutRequest.newBuilder()
+                    .setKey(bytes(election + "/" + Long.toHexString(lease)))
+                    .setLease(lease)
+                    .build());
+        }
+        keys.put(PutRequest.newBuilder()
+                .setKey(bytes("hidden/assignment/plan"))
+                .setValue(bytes("mandate-plan-1\npartitions 1\n"))
+                .build());
+
+        for (ViewRequest.Section section : EnumSet.range(ViewRequest.Section.ELECTIONS, ViewRequest.Section.KEYS)) {
+            assertThat(console(root, section, "").read().toString()).contains("hidden");
+            assertThat(console(app, section, "").read().toString()).doesNotContain("hidden");
+        }
+        assertThat(console(app, ViewRequest.Section.NODES, "").read().getNotice())
+                .contains("root");
+        BlockingClientCall<?, View> own = console(app, ViewRequest.Section.ELECTIONS, "a");
+        assertThat(own.read().getElectionsCount()).isOne();
+        revoke();
+        eventually("the open console shows nothing", () -> own.read().getElectionsCount() == 0);
+    }
+
+    @Test
+    void consolesAreLimitedAndAClosedOneMakesRoom() throws Exception {
+        List<BlockingClientCall<?, View>> open = new ArrayList<>();
+        for (int i = 0; i < 32; i++) {
+            open.add(console(app, ViewRequest.Section.KEYS, "a"));
+            open.get(i).read();
+        }
+        assertThatThrownBy(console(app, ViewRequest.Section.KEYS, "a")::read).hasMessageContaining("32 consoles");
+
+        open.get(0).cancel("closed", null);
+
+        eventually("there is room", () -> catchThrowable(console(app, ViewRequest.Section.KEYS, "a")::read) == null);
     }
 
     @Test

@@ -28,6 +28,7 @@ import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
+import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.watch.WatchHub;
 import io.mandate.server.watch.WatchLimits;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +93,7 @@ final class EtcdApiFixture implements AutoCloseable {
             api = new EtcdApi(
                     groups,
                     members,
+                    member -> CompletableFuture.completedFuture(new NodeReport(0, 0, List.of())),
                     new RaftSettings(groupCount, 100, 300, 1_000, REQUEST_BYTES_MAX),
                     new EtcdApiOptions(quotaBytes * groupCount, OPERATIONS_MAX),
                     auth,

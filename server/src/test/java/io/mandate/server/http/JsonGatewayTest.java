@@ -72,6 +72,23 @@ class JsonGatewayTest {
     }
 
     @Test
+    void theConsoleCanCallUnlessAForeignNameServerMayHaveNamedTheNode() throws IOException {
+        for (String host : List.of("localhost:2379", "10.0.0.1:2379", "[::1]:2379")) {
+            assertThat(fromPage("http://" + host, host)).startsWith("HTTP/1.1 200");
+        }
+        assertThat(fromPage("http://localhost:8080", "localhost:2379")).startsWith("HTTP/1.1 403");
+        assertThat(fromPage("http://localhost.example:2379", "localhost.example:2379"))
+                .startsWith("HTTP/1.1 403");
+        assertThat(port.connect().get("/console").response()).contains("content-security-policy: default-src 'self'");
+    }
+
+    private String fromPage(String origin, String host) throws IOException {
+        return port.connect()
+                .send("POST /v3/kv/range HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin + "\r\n\r\n")
+                .response();
+    }
+
+    @Test
     void aStreamHasAChunkForEachMessageAndOneForItsError() throws Exception {
         RawConnection connection = port.connect().send(post("/v3/watch", "Connection: close", "{}"));
         StreamObserver<WatchResponse> stream = port.nextStream();

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * one that is named explicitly must exist.
  */
 public enum ExternalTool {
+    CHROMIUM("CHROMIUM_BIN", "chromium", "Chromium ", "--version"),
+    CHROMEDRIVER("CHROMEDRIVER_BIN", "chromedriver", "ChromeDriver ", "--version"),
     ETCD("ETCD_BIN", "etcd", "etcd Version: 3.5.", "--version"),
     ETCDCTL_3_5("ETCDCTL_BIN", "etcdctl", "etcdctl version: 3.5.", "version"),
     ETCDCTL_3_4("ETCDCTL34_BIN", "etcdctl", "etcdctl version: 3.4.", "version"),

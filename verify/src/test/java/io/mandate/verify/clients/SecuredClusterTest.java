@@ -178,6 +178,15 @@ class SecuredClusterTest {
         assertThat(curl(0, "app", "auth/user/get", own, "Origin: https://page.example"))
                 .contains("user name is empty");
 
+        assertThat(curl(
+                        0,
+                        "app",
+                        "auth/user/get",
+                        own,
+                        "Origin: " + cluster.node(0).clientUrl()))
+                .as("the node's own console")
+                .contains("\"roles\":[\"app\"]");
+
         certificates.revoke(app);
 
         eventually(

@@ -161,6 +161,17 @@ public final class Caller {
         return refusal(auth, Requirement.read(keys));
     }
 
+    /** The user as last authorized; empty while authentication is not enabled. */
+    public String user() {
+        return access.auth().isEnabled() ? user : "";
+    }
+
+    /** Whether the user, as last authorized, meets a requirement now. */
+    public boolean meets(Requirement requirement) {
+        AuthState auth = access.auth();
+        return !auth.isEnabled() || refusal(auth, requirement).isOk();
+    }
+
     /** Runs a task after each change of users or roles, until the call ends. Must be called in the call's context. */
     public void onChange(Runnable task) {
         access.onChange(task);

@@ -1,0 +1,94 @@
+package io.mandate.server.etcd.console;
+
+import io.grpc.BindableService;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.mandate.etcdapi.console.ConsoleGrpc;
+import io.mandate.etcdapi.console.View;
+import io.mandate.etcdapi.console.ViewRequest;
+import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.Caller;
+import io.mandate.server.etcd.call.EtcdErrors;
+import io.mandate.server.etcd.call.Requirement;
+import io.mandate.server.lease.LeaseKeeper;
+import io.mandate.server.raft.ClusterMembers;
+import io.mandate.server.raft.NodeReport;
+import io.mandate.server.raft.Replica;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+
+/**
+ * What the open consoles of a node share: one thread, so that they never delay requests, and their limit. Thread-safe.
+ */
+public final class Consoles implements AutoCloseable {
+    private static final int OPEN_MAX = 32;
+    private static final int NAME_CHARS_MAX = 1_024;
+
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("console", true));
+    private final Semaphore places = new Semaphore(OPEN_MAX);
+    private final NodeSection nodes;
+    private final AccessControl access;
+
+    public Consoles(List<Replica> groups, ClusterMembers members, NodeReport.Source reports, AccessControl access) {
+        this.nodes = new NodeSection(groups, members, reports);
+        this.access = access;
+    }
+
+    /** The service of one group. */
+    public BindableService service(Replica replica, LeaseKeeper keeper) {
+        ElectionIndex.Latest index = new ElectionIndex.Latest(replica);
+        return new ConsoleGrpc.ConsoleImplBase() {
+            @Override
+            public void observe(ViewRequest request, StreamObserver<View> views) {
+                Caller caller = access.caller(replica);
+                LeaseSection leases = new LeaseSection(replica, keeper);
+                Section section = switch (request.getSection()) {
+                    case ELECTIONS, UNRECOGNIZED -> new ElectionSection(replica, index, leases);
+                    case PARTITIONS -> new PartitionSection(index);
+                    case LEASES -> leases;
+                    case KEYS -> new KeySection(replica);
+                    case NODES -> nodes;
+                };
+                ViewStream stream = new ViewStream(
+                        caller,
+                        request,
+                        section,
+                        () -> nodes.heading(replica),
+                        (ServerCallStreamObserver<View>) views,
+                        thread);
+                caller.authorizeLocally(Requirement.ANY_USER)
+                        .thenRun(() -> admit(request))
+                        .thenCompose(admitted -> stream.run().whenComplete((cancelled, failure) -> places.release()))
+                        .whenComplete((cancelled, failure) -> {
+                            if (failure != null) {
+                                views.onError(EtcdErrors.of(failure).asRuntimeException());
+                            }
+                        });
+            }
+        };
+    }
+
+    private void admit(ViewRequest request) {
+        if (Math.max(request.getKey().length(), request.getName().length()) > NAME_CHARS_MAX) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("mandate: a prefix or name may have " + NAME_CHARS_MAX + " characters: shorten it")
+                    .asRuntimeException();
+        }
+        if (!places.tryAcquire()) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription(
+                            "mandate: " + OPEN_MAX + " consoles are open at this node: close one, or use another node")
+                    .asRuntimeException();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,185 @@
+package io.mandate.server.etcd.console;
+
+import io.mandate.etcdapi.console.ViewRequest;
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.KeyValue;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.server.etcd.call.Caller;
+import io.mandate.server.etcd.call.Requirement;
+import io.mandate.server.raft.Replica;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ref.SoftReference;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elections and workloads in a keyspace, found by the form of their keys. A candidate is a key {@code NAME/LEASE}
+ * or {@code NAME/LEASE-…} on that lease, as the election library and etcd's own recipes write it. The elections
+ * {@code NAME/0}, {@code NAME/1} … are partitions if there is a plan of that name.
+ */
+final class ElectionIndex {
+    private static final String HISTORIES = "mandate/history/";
+    private static final String TERMS = "/terms";
+    private static final Pattern HISTORY = Pattern.compile(HISTORIES + "(.+)" + TERMS);
+
+    /** Of keys on leases, and of histories. */
+    private static final int KEYS_MAX = 200_000;
+
+    private static final int KEY_BYTES_MAX = 1_024;
+    private static final int PARTITIONS_MAX = 16_384;
+    private static final Pattern PARTITION = Pattern.compile("(.+)/(0|[1-9]\\d{0,4})");
+    private static final Pattern PLAN = Pattern.compile("mandate-plan-1\\npartitions (\\d{1,5})\\n");
+    private static final String COMPRESSED_PLAN = "mandate-plan-1z ";
+    private static final int PLAN_HEAD_BYTES = 40;
+
+    /** The index of a group for all its consoles, made again when the keyspace has changed. Only for their thread. */
+    static final class Latest {
+        private final Replica replica;
+        private SoftReference<@Nullable ElectionIndex> kept = new SoftReference<>(null);
+
+        Latest(Replica replica) {
+            this.replica = replica;
+        }
+
+        ElectionIndex get() {
+            ElectionIndex index = kept.get();
+            if (index == null || index.revision != replica.keyspace().revision()) {
+                index = new ElectionIndex(replica.keyspace());
+                kept = new SoftReference<>(index);
+            }
+            return index;
+        }
+    }
+
+    private final long revision;
+    private final Map<String, List<KeyValue>> queues = new HashMap<>();
+    private final SortedSet<String> elections = new TreeSet<>();
+    private final SortedMap<String, Integer> workloads = new TreeMap<>();
+    private boolean incomplete;
+
+    private ElectionIndex(Keyspace keyspace) {
+        this.revision = keyspace.revision();
+        addCandidates(keyspace);
+        // An election without candidates is the one that an operator looks for.
+        Outcome.Ranged histories = KeySection.first(keyspace, KeyRange.prefix(Bytes.utf8(HISTORIES)), KEYS_MAX);
+        histories.keyValues().stream()
+                .map(KeyValue::key)
+                .filter(key -> key.size() <= KEY_BYTES_MAX)
+                .map(key -> HISTORY.matcher(text(key)))
+                .filter(Matcher::matches)
+                .forEach(history -> queues.putIfAbsent(history.group(1), List.of()));
+        incomplete |= histories.more();
+        for (String name : queues.keySet()) {
+            Matcher partition = PARTITION.matcher(name);
+            if (!partition.matches()
+                    || Integer.parseInt(partition.group(2))
+                            >= workloads.computeIfAbsent(
+                                    partition.group(1), workload -> partitions(keyspace, workload))) {
+                elections.add(name);
+            }
+        }
+        workloads.values().removeIf(partitions -> partitions == 0);
+    }
+
+    private void addCandidates(Keyspace keyspace) {
+        List<Bytes> leased = keyspace.leases().stream()
+                .flatMap(lease -> keyspace.keysOf(lease.id()).stream())
+                .filter(key -> key.size() <= KEY_BYTES_MAX)
+                .limit(KEYS_MAX)
+                .toList();
+        incomplete = leased.size() == KEYS_MAX;
+        leased.forEach(key -> read(keyspace, key).ifPresent(this::addIfCandidate));
+        queues.values().forEach(queue -> queue.sort(Comparator.comparingLong(KeyValue::createRevision)));
+    }
+
+    private void addIfCandidate(KeyValue leased) {
+        String key = text(leased.key());
+        int slash = key.lastIndexOf('/');
+        if (slash > 0 && (key + "-").startsWith(Long.toHexString(leased.leaseId()) + "-", slash + 1)) {
+            queues.computeIfAbsent(key.substring(0, slash), first -> new ArrayList<>(1))
+                    .add(leased);
+        }
+    }
+
+    /** 0 if there is no plan. */
+    private static int partitions(Keyspace keyspace, String workload) {
+        String plan = read(keyspace, Bytes.utf8(workload + "/assignment/plan"))
+                .map(found -> text(found.value()))
+                .orElse("");
+        if (plan.startsWith(COMPRESSED_PLAN)) {
+            try (InputStream plain = new InflaterInputStream(
+                    new ByteArrayInputStream(Base64.getDecoder().decode(plan.substring(COMPRESSED_PLAN.length()))))) {
+                plan = text(Bytes.owning(plain.readNBytes(PLAN_HEAD_BYTES)));
+            } catch (IOException | IllegalArgumentException foreign) {
+                return 0;
+            }
+        }
+        Matcher head = PLAN.matcher(plan);
+        return head.lookingAt() ? Math.min(PARTITIONS_MAX, Integer.parseInt(head.group(1))) : 0;
+    }
+
+    static Optional<KeyValue> read(Keyspace keyspace, Bytes key) {
+        return KeySection.first(keyspace, KeyRange.single(key), 1).keyValues().stream()
+                .findAny();
+    }
+
+    static Bytes historyKey(String election) {
+        return Bytes.utf8(HISTORIES + election + TERMS);
+    }
+
+    static String text(Bytes bytes) {
+        return new String(bytes.sharedArray(), StandardCharsets.UTF_8);
+    }
+
+    /** Whether a user may read all keys of an election or a workload. */
+    static boolean isVisible(String name, Caller caller) {
+        return caller.meets(Requirement.read(KeyRange.prefix(Bytes.utf8(name + "/"))));
+    }
+
+    /** The names that begin as the request says, and that the user may see. */
+    static List<String> among(Set<String> names, ViewRequest request, Caller caller) {
+        return names.stream()
+                .filter(name -> name.startsWith(request.getKey()) && isVisible(name, caller))
+                .toList();
+    }
+
+    /** Without those of partitions. */
+    SortedSet<String> elections() {
+        return elections;
+    }
+
+    /** With their numbers of partitions. */
+    SortedMap<String, Integer> workloads() {
+        return workloads;
+    }
+
+    /** The leader first. */
+    List<KeyValue> candidates(String election) {
+        return queues.getOrDefault(election, List.of());
+    }
+
+    String notice() {
+        return incomplete
+                ? "Only " + KEYS_MAX + " keys were examined: elections and their leaders may be missing."
+                : "";
+    }
+}

@@ -1,0 +1,74 @@
+package io.mandate.server.etcd.console;
+
+import io.mandate.etcdapi.console.LeaseRow;
+import io.mandate.etcdapi.console.View;
+import io.mandate.etcdapi.console.ViewRequest;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.Lease;
+import io.mandate.server.etcd.call.Caller;
+import io.mandate.server.etcd.call.Requirement;
+import io.mandate.server.lease.LeaseKeeper;
+import io.mandate.server.raft.Replica;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The leases, with the time that the group's leader still gives them. */
+record LeaseSection(Replica replica, LeaseKeeper keeper) implements Section {
+    private static final long ANSWER_MILLIS_MAX = 1_000;
+
+    @Override
+    public CompletableFuture<View.Builder> view(ViewRequest request, Caller caller) {
+        List<Lease> visible = replica.keyspace().leases().stream()
+                .filter(lease ->
+                        Long.toHexString(lease.id()).startsWith(request.getKey()) && caller.meets(toSee(lease)))
+                .toList();
+        return Section.all(visible.stream()
+                        .sorted(Comparator.comparingLong(Lease::grantIndex))
+                        .limit(ROWS_MAX)
+                        .map(lease -> withTime(lease, row(lease, caller))))
+                .thenApply(View.newBuilder().setTotal(visible.size())::addAllLeases);
+    }
+
+    /** The id of a lease without keys would let any user take it. */
+    private static Requirement toSee(Lease lease) {
+        return new Requirement(Requirement.Kind.KEYS, (grants, keyspace) -> {
+            List<Bytes> keys = keyspace.keysOf(lease.id());
+            return !keys.isEmpty() && keys.stream().map(KeyRange::single).allMatch(grants::mayRead);
+        });
+    }
+
+    private LeaseRow.Builder row(Lease lease, Caller caller) {
+        List<Bytes> keys = replica.keyspace().keysOf(lease.id());
+        return LeaseRow.newBuilder()
+                .setKeys(keys.size())
+                .setFirstKey(keys.stream()
+                        .findFirst()
+                        .filter(key -> caller.meets(Requirement.read(KeyRange.single(key))))
+                        .map(Section::shortened)
+                        .orElse(""))
+                .setMayRevoke(!caller.user().isEmpty() && caller.meets(Requirement.renewLease(lease.id())));
+    }
+
+    /** Only the times, of those that still exist. */
+    CompletableFuture<List<LeaseRow>> times(Stream<Long> ids) {
+        return Section.all(ids.distinct()
+                .flatMap(id -> replica.keyspace().lease(id).stream())
+                .map(lease -> withTime(lease, LeaseRow.newBuilder())));
+    }
+
+    private CompletableFuture<LeaseRow> withTime(Lease lease, LeaseRow.Builder row) {
+        row.setId(lease.id()).setTtlMillis(lease.ttlMillis());
+        if (!replica.status().hasLeader()) {
+            return CompletableFuture.completedFuture(row.build());
+        }
+        return keeper.timeToLive(lease.id())
+                .copy()
+                .orTimeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .thenAccept(time -> row.setRemainingMillis(Math.max(0, time.remainingMillis())))
+                .handle((timed, silent) -> row.build());
+    }
+}

@@ -1,0 +1,53 @@
+package io.mandate.server.etcd.console;
+
+import io.mandate.etcdapi.console.PartitionMap;
+import io.mandate.etcdapi.console.View;
+import io.mandate.etcdapi.console.ViewRequest;
+import io.mandate.etcdapi.console.WorkloadRow;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyValue;
+import io.mandate.server.etcd.call.Caller;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The workloads, and the owners of the partitions of one. */
+record PartitionSection(ElectionIndex.Latest latest) implements Section {
+    private static final int NO_OWNER = -1;
+
+    @Override
+    public CompletableFuture<View.Builder> view(ViewRequest request, Caller caller) {
+        ElectionIndex index = latest.get();
+        List<String> names = ElectionIndex.among(index.workloads().keySet(), request, caller);
+        View.Builder view = View.newBuilder().setTotal(names.size()).setNotice(index.notice());
+        for (String name : names.subList(0, Math.min(ROWS_MAX, names.size()))) {
+            PartitionMap map = map(index, name);
+            int partitions = map.getOwnersCount();
+            view.addWorkloads(WorkloadRow.newBuilder()
+                    .setName(name)
+                    .setPartitions(partitions)
+                    .setOwned(partitions - Collections.frequency(map.getOwnersList(), NO_OWNER)));
+            if (!view.hasMap() || name.equals(request.getName())) {
+                view.setMap(map);
+            }
+        }
+        return CompletableFuture.completedFuture(view);
+    }
+
+    private static PartitionMap map(ElectionIndex index, String workload) {
+        PartitionMap.Builder map = PartitionMap.newBuilder().setName(workload);
+        Map<Bytes, Integer> members = new LinkedHashMap<>();
+        int partitions = index.workloads().getOrDefault(workload, 0);
+        for (int partition = 0; partition < partitions; partition++) {
+            List<KeyValue> candidates = index.candidates(workload + "/" + partition);
+            map.addOwners(
+                    candidates.isEmpty()
+                            ? NO_OWNER
+                            : members.computeIfAbsent(candidates.get(0).value(), first -> members.size()));
+        }
+        members.keySet().forEach(member -> map.addMembers(Section.shortened(member)));
+        return map.build();
+    }
+}

@@ -1,0 +1,73 @@
+package io.mandate.server.raft;
+
+import java.io.File;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * What a node says of itself, for people.
+ *
+ * @param freeBytes of the disk of its data directory
+ * @param groups indexed by their numbers
+ */
+public record NodeReport(long logBytes, long freeBytes, List<Group> groups) {
+    private static final int GROUP_BYTES = 1 + 4 * Long.BYTES;
+
+    /** The node's replica of one group. */
+    public record Group(boolean leads, long term, long committedIndex, long appliedIndex, long dataBytes) {}
+
+    /** Asks members for their reports. */
+    public interface Source {
+        /** Fails if the member does not answer. */
+        CompletableFuture<NodeReport> reportOf(long member);
+    }
+
+    /** Reads the disk. */
+    static NodeReport of(Path logDirectory, List<RaftReplica> replicas) {
+        File directory = logDirectory.toFile();
+        return new NodeReport(
+                Stream.ofNullable(directory.listFiles())
+                        .flatMap(Stream::of)
+                        .mapToLong(File::length)
+                        .sum(),
+                directory.getUsableSpace(),
+                replicas.stream().map(NodeReport::group).toList());
+    }
+
+    private static Group group(Replica replica) {
+        ReplicaStatus status = replica.status();
+        return new Group(
+                status.isLeader(),
+                status.term(),
+                status.committedIndex(),
+                status.appliedIndex(),
+                replica.keyspace().sizeBytes());
+    }
+
+    byte[] encode() {
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES + groups.size() * GROUP_BYTES)
+                .putLong(logBytes)
+                .putLong(freeBytes);
+        groups.forEach(group -> bytes.put((byte) (group.leads ? 1 : 0))
+                .putLong(group.term)
+                .putLong(group.committedIndex)
+                .putLong(group.appliedIndex)
+                .putLong(group.dataBytes));
+        return bytes.array();
+    }
+
+    static NodeReport decode(byte[] encoded) {
+        ByteBuffer bytes = ByteBuffer.wrap(encoded);
+        long logBytes = bytes.getLong();
+        long freeBytes = bytes.getLong();
+        List<Group> groups = new ArrayList<>();
+        while (bytes.hasRemaining()) {
+            groups.add(new Group(bytes.get() != 0, bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
+        }
+        return new NodeReport(logBytes, freeBytes, List.copyOf(groups));
+    }
+}

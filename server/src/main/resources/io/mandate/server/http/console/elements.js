@@ -1,0 +1,88 @@
+// Parts of the page. Data become text nodes only, never markup.
+
+export const find = (selector) => document.querySelector(selector);
+
+export function element(tag, properties, ...children) {
+  const made = Object.assign(document.createElement(tag), properties);
+  made.append(...children);
+  return made;
+}
+
+/** Leaves an equal text alone, which a screen reader would read again. */
+export function say(selector, text) {
+  if (find(selector).textContent !== text) find(selector).textContent = text;
+}
+
+/** What is shown: section, group, key (a prefix) and name. It is in the address, so links and Back work. */
+export function place() {
+  const given = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  return { section: 'elections', key: '', name: '', ...given, group: Number(given.group) || 0 };
+}
+
+export function address(changes) {
+  return `#${new URLSearchParams(Object.entries({ ...place(), ...changes }).filter(([, value]) => value))}`;
+}
+
+/** Shows rows of [id, ...cells]. Cells that have not changed stay, with the focus and the selection in them. */
+export function fill(selector, rows) {
+  const table = find(selector);
+  const body = table.tBodies[0] ?? table.createTBody();
+  const headings = [...table.tHead.rows[0].cells];
+  const wanted = new Map((rows.length ? rows : [['', 'None']]).map(([id, ...cells]) => [String(id), cells]));
+  [...body.rows].filter((row) => !wanted.has(row.rowId)).forEach((row) => row.remove());
+  const present = new Map([...body.rows].map((row) => [row.rowId, row]));
+  [...wanted].forEach(([rowId, cells], position) => {
+    const row = present.get(rowId) ?? element('tr', { rowId }, element('th', { scope: 'row' }),
+      ...headings.slice(1).map(({ className }) => element('td', { className })));
+    cells.forEach((cell, column) => {
+      const content = cell instanceof Node ? cell : new Text(cell);
+      if (!content.isEqualNode(row.cells[column].firstChild)) row.cells[column].replaceChildren(content);
+    });
+    if (body.rows[position] !== row) body.insertBefore(row, body.rows[position]);
+  });
+}
+
+export const good = (text) => element('span', { className: 'good' }, text);
+export const bad = (text) => element('span', { className: 'bad' }, text);
+export const count = (number = 0) => Number(number).toLocaleString('en');
+export const hex = (id) => (id ? BigInt.asUintN(64, BigInt(id)).toString(16) : '');
+
+function scaled(value, units) {
+  const [unit, factor] = Object.entries(units).findLast(([, least], i) => i === 0 || value >= least);
+  return `${(value / factor).toFixed(factor === 1 ? 0 : 1)} ${unit}`;
+}
+
+export const size = (bytes = 0) => scaled(bytes, { B: 1, kB: 1e3, MB: 1e6, GB: 1e9, TB: 1e12 });
+export const duration = (millis) => scaled(millis, { s: 1e3, min: 6e4, h: 36e5, d: 864e5 });
+
+/** The first are those of Okabe and Ito (2008), which people with a colour deficiency can tell apart. */
+const PALETTE = ['#0072b2', '#e69f00', '#009e73', '#cc79a7', '#56b4e9', '#d55e00'];
+const COLOURS_MAX = 20_000;
+const colours = new Map();
+
+export function colour(name) {
+  if (colours.size > COLOURS_MAX) colours.clear();
+  if (!colours.has(name)) colours.set(name, PALETTE[colours.size] ?? `hsl(${colours.size * 137.5} 55% 55%)`);
+  return colours.get(name);
+}
+
+export function named(name) {
+  const swatch = element('span', { className: 'swatch' });
+  swatch.style.background = colour(name);
+  return element('span', {}, swatch, name || '(no name)');
+}
+
+export function countdown(lease) {
+  if (!lease?.remaining_millis) return 'unknown';
+  const end = performance.now() + Number(lease.remaining_millis);
+  return element('span', { className: 'countdown', role: 'timer', end },
+    element('progress', { max: lease.ttl_millis, ariaHidden: 'true' }), '');
+}
+
+export function countDown() {
+  for (const { end, firstChild, lastChild } of document.querySelectorAll('.countdown')) {
+    const left = Math.max(0, end - performance.now());
+    firstChild.value = left;
+    lastChild.textContent = duration(left);
+  }
+}

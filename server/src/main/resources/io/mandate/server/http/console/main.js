@@ -1,0 +1,130 @@
+// Keeps one stream open, for the place in the address, and shows its views.
+
+import { address, count, countDown, find, place, say } from './elements.js';
+import { sections } from './sections.js';
+import { call, Refusal, views } from './stream.js';
+
+const RETRY_MILLIS = 1_000;
+const COUNTDOWN_MILLIS = 100;
+const ROWS_MAX = 200;
+
+const filter = find('#filter');
+const login = find('#login');
+let stream;
+let retry;
+
+function setState(text, live = false) {
+  say('#state', text);
+  find('#state').className = live ? 'good' : 'bad';
+  document.body.classList.toggle('stale', !live);
+}
+
+function show(view, memory) {
+  const { node = 'this node', user, groups, revision, total = 0, notice = '', has_leader: hasLeader } = view;
+  setState(`Live from ${node}${user ? ` as ${user}` : ''}`, true);
+  say('#notice', hasLeader ? notice : `This node knows no Raft leader, so its data may be old. ${notice}`);
+  say('#summary', `${total > ROWS_MAX ? `The first ${ROWS_MAX} of ${count(total)}. ` : ''}Revision ${revision}`);
+  filter.group.max = groups - 1;
+  filter.group.parentElement.hidden = groups === 1;
+  login.hidden = true;
+  find('#content').hidden = false;
+  find('#log-out').hidden = !sessionStorage.token;
+  sections[place().section](view, memory);
+  countDown();
+}
+
+function failed(failure) {
+  if (failure.needsLogin) {
+    sessionStorage.removeItem('token');
+    setState('Not logged in');
+    say('#notice', '');
+    find('#content').hidden = find('#log-out').hidden = true;
+    login.hidden = false;
+    login.user.focus();
+  } else {
+    setState('Not connected');
+    say('#notice', failure instanceof Refusal ? failure.message
+      : 'This node does not answer, and the page shows its last state. Every other node has a console too.');
+    retry = setTimeout(connect, RETRY_MILLIS);
+  }
+}
+
+/** A hidden tab keeps no stream: a browser has only six connections to a node. */
+async function connect() {
+  stream?.abort();
+  clearTimeout(retry);
+  const own = stream = new AbortController();
+  if (document.hidden || find('#pause').ariaPressed === 'true') return setState('Paused');
+  const { section, key, name, group } = place();
+  const memory = {};
+  try {
+    for await (const view of views({ section: section.toUpperCase(), key, name }, group, own)) {
+      if (stream === own) show(view, memory);
+    }
+  } catch (failure) {
+    if (stream === own) failed(failure);
+  }
+}
+
+function navigate() {
+  const { section, key, group } = place();
+  if (!Object.hasOwn(sections, section)) return location.replace('#');
+  for (const link of document.querySelectorAll('nav a')) {
+    link.href = address({ section: link.dataset.section, key: '', name: '' });
+    link.ariaCurrent = link.dataset.section === section;
+  }
+  for (const part of document.querySelectorAll('section')) part.hidden = part.dataset.section !== section;
+  document.title = `${find('nav [aria-current=true]').textContent} · Mandate`;
+  filter.hidden = section === 'nodes';
+  filter.key.value = key;
+  filter.group.value = group;
+  find('#pause').ariaPressed = false;
+  document.body.classList.add('stale');
+  say('#failure', '');
+  connect();
+}
+
+function setDark(dark) {
+  document.documentElement.classList.toggle('dark', dark);
+  find('#dark').ariaPressed = dark;
+}
+
+filter.onsubmit = (event) => {
+  event.preventDefault();
+  location.hash = address({ key: filter.key.value, group: Number(filter.group.value), name: '' });
+};
+login.onsubmit = async (event) => {
+  event.preventDefault();
+  try {
+    const { token } = await call('auth/authenticate', { name: login.user.value, password: login.password.value });
+    sessionStorage.token = token;
+    login.reset();
+    navigate();
+  } catch (failure) {
+    say('#failure', failure.message);
+  }
+};
+find('#log-out').onclick = () => {
+  sessionStorage.removeItem('token');
+  location.reload();
+};
+find('#pause').onclick = ({ target }) => {
+  target.ariaPressed = target.ariaPressed !== 'true';
+  connect();
+};
+find('#dark').onclick = ({ target }) => {
+  localStorage.theme = target.ariaPressed === 'true' ? 'light' : 'dark';
+  setDark(localStorage.theme === 'dark');
+};
+document.onkeydown = (event) => {
+  if (event.key === '/' && event.target.tagName !== 'INPUT') {
+    event.preventDefault();
+    filter.key.focus();
+  }
+};
+document.onvisibilitychange = connect;
+window.onhashchange = navigate;
+
+setDark(localStorage.theme ? localStorage.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
+setInterval(() => document.body.classList.contains('stale') || countDown(), COUNTDOWN_MILLIS);
+navigate();
