@@ -1,48 +1,15 @@
 package io.mandate.cli;
 
-import io.mandate.cli.client.AuthCommand;
-import io.mandate.cli.client.CasCommand;
-import io.mandate.cli.client.CopyCommand;
-import io.mandate.cli.client.DeleteCommand;
-import io.mandate.cli.client.GetCommand;
-import io.mandate.cli.client.LeaseCommand;
-import io.mandate.cli.client.MemberCommand;
-import io.mandate.cli.client.PutCommand;
-import io.mandate.cli.client.RoleCommand;
-import io.mandate.cli.client.StatusCommand;
-import io.mandate.cli.client.TopCommand;
-import io.mandate.cli.client.UserCommand;
-import io.mandate.cli.client.WatchCommand;
+import io.mandate.cli.command.ClientLoop;
 import io.mandate.cli.command.ExitCode;
 import io.mandate.cli.command.LiteralArguments;
 import io.mandate.cli.command.Terminal;
-import io.mandate.cli.demo.DemoCandidateCommand;
-import io.mandate.cli.demo.DemoCommand;
-import io.mandate.cli.demo.DemoMemberCommand;
 import io.mandate.cli.demo.OwnJvm;
-import io.mandate.cli.election.DrainCommand;
-import io.mandate.cli.election.ElectCommand;
-import io.mandate.cli.election.HistoryCommand;
-import io.mandate.cli.election.LeaderCommand;
-import io.mandate.cli.election.LockCommand;
-import io.mandate.cli.election.PartitionsCommand;
-import io.mandate.cli.election.RunCommand;
-import io.mandate.cli.election.StoreCommand;
-import io.mandate.cli.manual.CompletionCommand;
-import io.mandate.cli.manual.ManualCommand;
-import io.mandate.cli.server.DevCommand;
-import io.mandate.cli.server.PrepareCommand;
-import io.mandate.cli.server.ServerCommand;
-import io.mandate.cli.server.SnapshotCommand;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -73,7 +40,6 @@ import picocli.CommandLine.Spec;
             "With MANDATE_DEBUG=1 in the environment, failures are printed with a stack trace."
         })
 public final class Main implements Runnable {
-    private static final Map<String, Class<?>> COMMANDS = commands();
 
     /** Warns of addresses that do not resolve, with a stack trace; the failures of requests say the same. */
     private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
@@ -87,6 +53,8 @@ public final class Main implements Runnable {
     /** Reads and writes UTF-8, whatever the JVM's locale. */
     public static void main(String[] arguments) {
         OwnJvm.endWithStarter();
+        // picocli would load these types for each command, and no option has one without a converter of ours.
+        System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
         OutputFile output = new OutputFile(FileDescriptor.out);
         System.setOut(utf8(output));
         System.setErr(utf8(new OutputFile(FileDescriptor.err)));
@@ -104,46 +72,12 @@ public final class Main implements Runnable {
         System.out.flush();
         Optional<String> lost = output.failure();
         lost.ifPresent(why -> System.err.println("mandate: the output could not be written: " + why));
+        ClientLoop.parkForExit();
         System.exit(lost.isPresent() && exitCode == ExitCode.OK ? ExitCode.FAILED : exitCode);
     }
 
     private static PrintStream utf8(OutputFile file) {
         return new PrintStream(new BufferedOutputStream(file), true, StandardCharsets.UTF_8);
-    }
-
-    private static Map<String, Class<?>> commands() {
-        Map<String, Class<?>> commands = new LinkedHashMap<>();
-        commands.put("demo", DemoCommand.class);
-        commands.put("demo-candidate", DemoCandidateCommand.class);
-        commands.put("demo-member", DemoMemberCommand.class);
-        commands.put("dev", DevCommand.class);
-        commands.put("server", ServerCommand.class);
-        commands.put("prepare", PrepareCommand.class);
-        commands.put("run", RunCommand.class);
-        commands.put("elect", ElectCommand.class);
-        commands.put("lock", LockCommand.class);
-        commands.put("leader", LeaderCommand.class);
-        commands.put("history", HistoryCommand.class);
-        commands.put("partitions", PartitionsCommand.class);
-        commands.put("drain", DrainCommand.class);
-        commands.put("store", StoreCommand.class);
-        commands.put("get", GetCommand.class);
-        commands.put("put", PutCommand.class);
-        commands.put("del", DeleteCommand.class);
-        commands.put("cas", CasCommand.class);
-        commands.put("watch", WatchCommand.class);
-        commands.put("lease", LeaseCommand.class);
-        commands.put("member", MemberCommand.class);
-        commands.put("status", StatusCommand.class);
-        commands.put("top", TopCommand.class);
-        commands.put("auth", AuthCommand.class);
-        commands.put("user", UserCommand.class);
-        commands.put("role", RoleCommand.class);
-        commands.put("snapshot", SnapshotCommand.class);
-        commands.put("copy", CopyCommand.class);
-        commands.put("completion", CompletionCommand.class);
-        commands.put("manual", ManualCommand.class);
-        return commands;
     }
 
     /**
@@ -152,10 +86,7 @@ public final class Main implements Runnable {
      */
     public static CommandLine commandLine(String... arguments) {
         CommandLine commandLine = new CommandLine(new Main());
-        Class<?> named = arguments.length == 0 ? null : COMMANDS.get(arguments[0]);
-        boolean needsAll = named == CompletionCommand.class || named == ManualCommand.class;
-        Collection<Class<?>> known = named == null || needsAll ? COMMANDS.values() : List.of(named);
-        known.forEach(commandLine::addSubcommand);
+        Commands.addTo(commandLine, arguments);
 
         return LiteralArguments.of(commandLine)
                 .setParameterExceptionHandler((wrong, words) -> WrongUsage.explain(wrong))

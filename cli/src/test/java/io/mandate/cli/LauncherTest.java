@@ -30,7 +30,7 @@ class LauncherTest {
     private static final String JAVA = """
             #!/bin/sh
             for argument in "$@"; do
-                case $argument in -XX:ArchiveClassesAtExit=*) echo classes >"${argument#*=}" ;; esac
+                case $argument in *ClassesAtExit=* | *AOTCacheOutput=*) echo classes >"${argument#*=}" ;; esac
                 printf '<%s>\\n' "$argument"
             done
             printf 'LC_ALL=%s version=%s ' "${LC_ALL-}" "${version-}"
@@ -143,7 +143,7 @@ class LauncherTest {
                 export JAVA_HOME
                 $1 "$place/dist/mandate" prepare
                 echo "--- prepared"
-                $1 "$place/dist/mandate" status
+                $1 "$place/dist/mandate" demo
                 mv "$place" moved
                 """, shell);
         assertThat(outcome.err()).isEmpty();
@@ -162,7 +162,7 @@ class LauncherTest {
                 .asString()
                 .startsWith("<-XX:SharedArchiveFile=" + lib + "classes-")
                 .endsWith(".jsa>");
-        assertThat(started).containsSequence("<-cp>", "<" + lib + "*>", "<io.mandate.cli.Main>", "<status>");
+        assertThat(started).containsSequence("<-cp>", "<" + lib + "*>", "<io.mandate.cli.Main>", "<demo>");
         // Options for JVMs started by this one: the same, one per line.
         assertThat(outcome.out().substring(outcome.out().indexOf("--- prepared")))
                 .contains("<-Dmandate.sharedJvmOptions=--enable-native-access=ALL-UNNAMED\n"
@@ -234,6 +234,25 @@ class LauncherTest {
                 .filteredOn(line -> line.startsWith("LC_ALL="))
                 .hasSize(5)
                 .allMatch(line -> line.startsWith("LC_ALL=C.UTF-8 "));
+    }
+
+    @Test
+    void commandsHaveTheBestArchiveOfTheirJvmAndNoneOfAnotherBuild() throws Exception {
+        jdk("new", "25.0.1");
+        ShellScript.Outcome outcome = run("""
+                for JAVA_HOME in "$PWD/jdk" "$PWD/new"; do
+                    dist/mandate rehearse host:1 >/dev/null
+                    dist/mandate status
+                    dist/mandate server
+                done
+                MANDATE_JAVA_OPTS=-Xshare:off dist/mandate status
+                printf CLASSES >dist/lib/mandate-cli-1.jar
+                dist/mandate status
+                """);
+        assertThat(outcome.lines())
+                .filteredOn(line -> line.matches("<-XX:.*/commands-.*"))
+                .map(line -> line.split("=", 2)[0])
+                .containsExactly("<-XX:SharedArchiveFile", "<-XX:AOTCache");
     }
 
     @Test

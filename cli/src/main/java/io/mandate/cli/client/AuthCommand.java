@@ -17,6 +17,7 @@ import picocli.CommandLine.Mixin;
         name = "auth",
         description = "Whether clients must be users: enable, disable, status.",
         mixinStandardHelpOptions = true,
+        addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND")
 public final class AuthCommand {
     @Command(

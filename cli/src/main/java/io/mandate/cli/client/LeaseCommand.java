@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
         name = "lease",
         description = "Leases: keys attached to a lease are deleted when it ends.",
         mixinStandardHelpOptions = true,
+        addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND")
 public final class LeaseCommand implements Runnable {
     private static final Metadata.Key<String> TTL_MILLIS =

@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
         name = "member",
         description = "The members of a cluster: list, add, promote, remove, and change their peer URLs.",
         mixinStandardHelpOptions = true,
+        addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND")
 public final class MemberCommand implements Runnable {
     private static final List<String> HEADINGS = List.of("MEMBER", "NAME", "ROLE", "PEER URL", "CLIENT URLS");

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "role",
         description = "The roles of a store, and which keys each may read and write.",
         mixinStandardHelpOptions = true,
+        addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND")
 public final class RoleCommand {
     @Command(name = "add", description = "Add a role without permissions.", mixinStandardHelpOptions = true)

@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.mandate.cli.command.ClientLoop;
 import io.mandate.cli.command.SettingException;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.RangeRequest;
@@ -88,8 +89,9 @@ public final class StoreClient implements AutoCloseable {
             throw new SettingException(String.valueOf(unusable.getMessage()));
         }
         for (Endpoint endpoint : endpoints) {
-            ManagedChannel channel = builders.next()
-                    .maxInboundMessageSize(RESPONSE_BYTES_MAX)
+            ManagedChannelBuilder<?> builder = builders.next();
+            ClientLoop.serve(builder);
+            ManagedChannel channel = builder.maxInboundMessageSize(RESPONSE_BYTES_MAX)
                     .intercept(toGroup(options.group()))
                     .build();
             channels.put(endpoint.hostAndPort(), channel);

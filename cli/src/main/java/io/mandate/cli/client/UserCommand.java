@@ -25,6 +25,7 @@ import picocli.CommandLine.Parameters;
         name = "user",
         description = "The users of a store, their passwords and roles.",
         mixinStandardHelpOptions = true,
+        addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND")
 public final class UserCommand {
     @Command(

@@ -2,13 +2,16 @@ package io.mandate.cli.command;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
 public final class Logging extends ContextAwareBase implements Configurator {
-    private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n";
 
     /** Turns logging off, for commands that report everything themselves. */
     public static void silence() {
@@ -32,9 +34,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
         if (System.getProperty("logback.configurationFile") != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(logging);
-        encoder.setPattern(PATTERN);
+        encoder.setLayout(new LateLayout(logging));
         encoder.setCharset(StandardCharsets.UTF_8);
         encoder.start();
         // Standard output belongs to commands; nodes log to standard error.
@@ -50,5 +52,27 @@ public final class Logging extends ContextAwareBase implements Configurator {
         root.setLevel(Level.ERROR);
         logging.getLogger("io.mandate").setLevel(Level.INFO);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Compiles its pattern for the first line: most commands log none. Thread-safe. */
+    private static final class LateLayout extends LayoutBase<ILoggingEvent> {
+        private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n";
+
+        private @Nullable PatternLayout compiled;
+
+        LateLayout(LoggerContext logging) {
+            setContext(logging);
+        }
+
+        @Override
+        public synchronized String doLayout(ILoggingEvent event) {
+            if (compiled == null) {
+                compiled = new PatternLayout();
+                compiled.setContext(getContext());
+                compiled.setPattern(PATTERN);
+                compiled.start();
+            }
+            return compiled.doLayout(event);
+        }
     }
 }

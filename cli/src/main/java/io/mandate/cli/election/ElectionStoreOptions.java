@@ -1,5 +1,6 @@
 package io.mandate.cli.election;
 
+import io.mandate.cli.command.ClientLoop;
 import io.mandate.cli.command.EndpointOptions;
 import io.mandate.cli.command.SettingException;
 import io.mandate.election.internal.queue.Names;
@@ -59,7 +60,9 @@ final class ElectionStoreOptions {
         }
         EtcdStore connected;
         try {
-            connected = group == null ? EtcdStore.connectFor(election, options) : EtcdStore.connect(options);
+            connected = group == null
+                    ? EtcdStore.connectFor(election, options, ClientLoop::serve)
+                    : EtcdStore.connect(options, ClientLoop::serve);
         } catch (IllegalArgumentException unusable) {
             throw new SettingException(String.valueOf(unusable.getMessage()));
         } catch (StoreException unreachable) {

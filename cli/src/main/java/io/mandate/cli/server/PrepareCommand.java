@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.mandate.cli.command.ExitCode;
 import io.mandate.cli.command.Logging;
 import io.mandate.cli.command.NodeException;
+import io.mandate.cli.command.SettingException;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.LeaseGrpc;
@@ -25,6 +26,7 @@ import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,6 +74,7 @@ public final class PrepareCommand implements Callable<Integer> {
             for (int port : ports.subList(0, NODES)) {
                 use(port);
             }
+            rehearse(ports.get(0));
         } catch (IOException failed) {
             throw new NodeException("cannot run the nodes whose classes are archived: " + failed.getMessage());
         } finally {
@@ -79,6 +82,23 @@ public final class PrepareCommand implements Callable<Integer> {
             delete(directory);
         }
         return ExitCode.OK;
+    }
+
+    /** Has the launcher write the archive of the commands. The caller's settings are for another store. */
+    private static void rehearse(int port) throws IOException, InterruptedException {
+        String launcher = System.getProperty("mandate.launcher");
+        if (launcher == null) {
+            throw new SettingException("only the launcher writes archives: run 'mandate prepare' of a distribution");
+        }
+        ProcessBuilder commands =
+                new ProcessBuilder("sh", launcher, "rehearse", "127.0.0.1:" + port).redirectErrorStream(true);
+        commands.environment().keySet().removeIf(name -> name.startsWith("MANDATE_"));
+        Process rehearsal = commands.start();
+        String printed = new String(rehearsal.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (rehearsal.waitFor() != ExitCode.OK) {
+            throw new NodeException(
+                    "no archive was written; everything works without, but starts later: " + printed.strip());
+        }
     }
 
     private static NodeOptions options(Path directory, List<Integer> ports, int node) {

@@ -5,10 +5,10 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,14 +65,16 @@ public record Endpoint(String host, int port, boolean encrypted) {
      *     one; the message names it and the right form
      */
     public static List<Endpoint> parseAll(List<String> texts) {
-        Set<Endpoint> endpoints = new LinkedHashSet<>();
+        // By URL: the first hashCode of a record in a JVM generates classes, which a short command would wait for.
+        Map<String, Endpoint> endpoints = new LinkedHashMap<>();
         for (String text : texts) {
             boolean encrypted = false;
             for (String part : text.split(",", -1)) {
                 if (!part.isBlank()) {
                     Endpoint endpoint = parse(part);
                     encrypted = part.contains("://") ? endpoint.encrypted : encrypted;
-                    endpoints.add(new Endpoint(endpoint.host, endpoint.port, encrypted));
+                    Endpoint complete = new Endpoint(endpoint.host, endpoint.port, encrypted);
+                    endpoints.put(complete.toString(), complete);
                 }
             }
         }
@@ -81,7 +83,7 @@ public record Endpoint(String host, int port, boolean encrypted) {
                     endpoints.size() + " endpoints are not between 1 and " + EtcdOptions.ENDPOINTS_MAX
                             + ": name the members of one cluster, host:port, with commas between them");
         }
-        return new ArrayList<>(endpoints);
+        return new ArrayList<>(endpoints.values());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -120,12 +121,21 @@ public final class EtcdStore implements LeaseStore {
      * @throws IllegalArgumentException if a certificate or a key cannot be used
      */
     public static EtcdStore connect(EtcdOptions options) {
+        return connect(options, builder -> {});
+    }
+
+    /**
+     * As {@link #connect(EtcdOptions)}, with further settings of gRPC, such as interceptors that trace.
+     *
+     * @param customizer gets the builder of each endpoint's channel; it must not enable retries
+     */
+    public static EtcdStore connect(EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {
+        List<ManagedChannelBuilder<?>> builders =
+                options.security().channelBuilders(Endpoint.parseAll(options.endpoints()));
+        builders.forEach(builder -> customizer.accept(
+                builder.maxInboundMessageSize(RESPONSE_BYTES_MAX).directExecutor()));
         List<ManagedChannel> channels =
-                options.security().channelBuilders(Endpoint.parseAll(options.endpoints())).stream()
-                        .map(builder -> builder.maxInboundMessageSize(RESPONSE_BYTES_MAX)
-                                .directExecutor()
-                                .build())
-                        .toList();
+                builders.stream().map(ManagedChannelBuilder::build).toList();
         try {
             return new EtcdStore(
                     channels, String.join(",", options.endpoints()), options.requestTimeout(), options.group());
@@ -162,13 +172,19 @@ public final class EtcdStore implements LeaseStore {
      * @throws StoreException as {@link #connect(EtcdOptions)}
      */
     public static EtcdStore connectFor(String election, EtcdOptions options) {
-        EtcdStore first = connect(options.withGroup(0));
+        return connectFor(election, options, builder -> {});
+    }
+
+    /** As {@link #connectFor(String, EtcdOptions)}, with the customizer of {@link #connect(EtcdOptions, Consumer)}. */
+    public static EtcdStore connectFor(
+            String election, EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {
+        EtcdStore first = connect(options.withGroup(0), customizer);
         int group = groupOf(election, Math.max(1, first.groups));
         if (group == 0) {
             return first;
         }
         first.close();
-        return connect(options.withGroup(group));
+        return connect(options.withGroup(group), customizer);
     }
 
     /**

@@ -1,0 +1,139 @@
+package io.mandate.cli;
+
+import io.mandate.cli.client.AuthCommand;
+import io.mandate.cli.client.CasCommand;
+import io.mandate.cli.client.CopyCommand;
+import io.mandate.cli.client.DeleteCommand;
+import io.mandate.cli.client.GetCommand;
+import io.mandate.cli.client.LeaseCommand;
+import io.mandate.cli.client.MemberCommand;
+import io.mandate.cli.client.PutCommand;
+import io.mandate.cli.client.RoleCommand;
+import io.mandate.cli.client.StatusCommand;
+import io.mandate.cli.client.TopCommand;
+import io.mandate.cli.client.UserCommand;
+import io.mandate.cli.client.WatchCommand;
+import io.mandate.cli.demo.DemoCandidateCommand;
+import io.mandate.cli.demo.DemoCommand;
+import io.mandate.cli.demo.DemoMemberCommand;
+import io.mandate.cli.election.DrainCommand;
+import io.mandate.cli.election.ElectCommand;
+import io.mandate.cli.election.HistoryCommand;
+import io.mandate.cli.election.LeaderCommand;
+import io.mandate.cli.election.LockCommand;
+import io.mandate.cli.election.PartitionsCommand;
+import io.mandate.cli.election.RunCommand;
+import io.mandate.cli.election.StoreCommand;
+import io.mandate.cli.manual.CompletionCommand;
+import io.mandate.cli.manual.ManualCommand;
+import io.mandate.cli.server.DevCommand;
+import io.mandate.cli.server.PrepareCommand;
+import io.mandate.cli.server.ServerCommand;
+import io.mandate.cli.server.SnapshotCommand;
+import java.lang.reflect.Method;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/**
+ * The subcommands. picocli needs some milliseconds for the annotations of each, so it gets only those that the
+ * arguments name; the classes of the others are not even loaded.
+ */
+final class Commands {
+    /** In the order of the help. */
+    private static final List<String> NAMES = List.of(
+            "demo",
+            "demo-candidate",
+            "demo-member",
+            "dev",
+            "server",
+            "prepare",
+            "run",
+            "elect",
+            "lock",
+            "leader",
+            "history",
+            "partitions",
+            "drain",
+            "store",
+            "get",
+            "put",
+            "del",
+            "cas",
+            "watch",
+            "lease",
+            "member",
+            "status",
+            "top",
+            "auth",
+            "user",
+            "role",
+            "snapshot",
+            "copy",
+            "completion",
+            "manual",
+            "rehearse");
+
+    private Commands() {}
+
+    /** Adds the command that the arguments name; all if they name none, or one that describes the others. */
+    static void addTo(CommandLine root, String... arguments) {
+        String first = arguments.length > 0 ? arguments[0] : "";
+        if (NAMES.contains(first) && !first.equals("completion") && !first.equals("manual")) {
+            root.addSubcommand(command(first, arguments.length > 1 ? arguments[1] : ""));
+        } else if (arguments.length != 1 || !first.equals("--version")) {
+            NAMES.forEach(name -> root.addSubcommand(command(name, "")));
+        }
+    }
+
+    /** With {@code addMethodSubcommands = false}, a command leaves its methods to this one. */
+    private static CommandLine command(String name, String next) {
+        Class<?> type = typeOf(name);
+        CommandLine command = new CommandLine(type);
+        if (!command.getCommandSpec().isAddMethodSubcommands()) {
+            List<Method> all = CommandLine.getCommandMethods(type, null);
+            List<Method> named = all.stream()
+                    .filter(method -> method.getAnnotation(Command.class).name().equals(next))
+                    .toList();
+            (named.isEmpty() ? all : named).forEach(command::addSubcommand);
+        }
+        return command;
+    }
+
+    private static Class<?> typeOf(String name) {
+        return switch (name) {
+            case "demo" -> DemoCommand.class;
+            case "demo-candidate" -> DemoCandidateCommand.class;
+            case "demo-member" -> DemoMemberCommand.class;
+            case "dev" -> DevCommand.class;
+            case "server" -> ServerCommand.class;
+            case "prepare" -> PrepareCommand.class;
+            case "run" -> RunCommand.class;
+            case "elect" -> ElectCommand.class;
+            case "lock" -> LockCommand.class;
+            case "leader" -> LeaderCommand.class;
+            case "history" -> HistoryCommand.class;
+            case "partitions" -> PartitionsCommand.class;
+            case "drain" -> DrainCommand.class;
+            case "store" -> StoreCommand.class;
+            case "get" -> GetCommand.class;
+            case "put" -> PutCommand.class;
+            case "del" -> DeleteCommand.class;
+            case "cas" -> CasCommand.class;
+            case "watch" -> WatchCommand.class;
+            case "lease" -> LeaseCommand.class;
+            case "member" -> MemberCommand.class;
+            case "status" -> StatusCommand.class;
+            case "top" -> TopCommand.class;
+            case "auth" -> AuthCommand.class;
+            case "user" -> UserCommand.class;
+            case "role" -> RoleCommand.class;
+            case "snapshot" -> SnapshotCommand.class;
+            case "copy" -> CopyCommand.class;
+            case "completion" -> CompletionCommand.class;
+            case "manual" -> ManualCommand.class;
+            case "rehearse" -> RehearseCommand.class;
+            default -> throw new AssertionError(name);
+        };
+    }
+}
