@@ -13,6 +13,10 @@ updates:
     ignore:
       # The last one that runs on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
+  - package-ecosystem: npm
+    directory: /site
+    schedule:
+      interval: monthly
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -1,0 +1,75 @@
+// One Javadoc for all modules that are published with a stable API, as their POMs say.
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { delimiter, dirname, join } from 'node:path'
+import { filesIn, PROJECT, read, TARGET, write } from './files.js'
+
+const SOURCES = 'src/main/java'
+const CLASS_PATH = 'target/javadoc-class-path'
+
+/** Experimental, but meant for users (UPGRADING.md). */
+const EXPERIMENTAL = new Map([['server', ['io.mandate.server']]])
+
+function modulesBelow(project, parent) {
+    return [...read(project, parent, 'pom.xml').matchAll(/<module>(.+?)<\/module>/g)]
+        .map(([, name]) => join(parent, name))
+        .flatMap((module) => [module, ...modulesBelow(project, module)])
+}
+
+function publicPackages(project, module) {
+    if (EXPERIMENTAL.has(module)) return (name) => EXPERIMENTAL.get(module).includes(name)
+    if (/<(maven.deploy.skip|api.unstable)>true/.test(read(project, module, 'pom.xml'))) return () => false
+    const descriptor = join(project, module, SOURCES, 'module-info.java')
+    return existsSync(descriptor)
+        ? (name) => read(descriptor).includes(`exports ${name};`)
+        : (name) => !name.split('.').includes('internal')
+}
+
+/** The modules with an API, and its files. Generated classes, which are etcd's messages, are left out. */
+export function apiModules(project) {
+    return modulesBelow(project, '.')
+        .filter((module) => existsSync(join(project, module, SOURCES)))
+        .map((module) => {
+            const isPublic = publicPackages(project, module)
+            const files = filesIn(join(project, module, SOURCES))
+                .filter((file) => file.endsWith('.java') && isPublic(dirname(file).replaceAll('/', '.')))
+            return { module, files: files.map((file) => join(module, SOURCES, file)) }
+        })
+        .filter(({ files }) => files.some((file) => !file.endsWith('-info.java')))
+}
+
+const run = (command, ...options) => execFileSync(command, options, { cwd: PROJECT, stdio: 'inherit' })
+
+function classPath(modules) {
+    run('mvn', '-q', '-B', '-Dspotless.check.skip', '-Dcheckstyle.skip', '-pl', modules.join(), '-am', 'compile',
+        'dependency:build-classpath', '-DincludeScope=compile', `-Dmdep.outputFile=${CLASS_PATH}`)
+    const entries = modules.flatMap((module) =>
+        [join(module, 'target/classes'), ...read(PROJECT, module, CLASS_PATH).split(delimiter)])
+    return [...new Set(entries)].join(delimiter)
+}
+
+/** On the class path, because some of the jars are no Java modules (docs/decisions/010). */
+export function buildJavadoc(destination) {
+    const api = apiModules(PROJECT)
+    const options = [
+        '-d', destination, '-classpath', classPath(api.map(({ module }) => module)), '-sourcepath', destination,
+        '--release', '17', '-encoding', 'UTF-8', '-quiet', '-notimestamp', '-Xdoclint:none',
+        '-windowtitle', 'Mandate API', '-doctitle', 'Mandate API',
+        '-header', '<a href="{@docRoot}/../index.html">Mandate</a>',
+        ...api.flatMap(({ files }) => files),
+    ]
+    const file = join(TARGET, 'javadoc-options')
+    write(file, options.map((option) => JSON.stringify(option)).join('\n'))
+    const javadoc = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javadoc') : 'javadoc'
+    run(javadoc, '-J-XX:TieredStopAtLevel=1', '-J-Duser.language=en', `@${file}`)
+    repair(destination)
+}
+
+/** JDK 17 imports fonts that it does not bring, and links to an anchor of the constants that it does not write. */
+function repair(javadoc) {
+    if (existsSync(join(javadoc, 'stylesheet.css'))) write(join(javadoc, 'resources/fonts/dejavu.css'), '')
+    const constants = join(javadoc, 'constant-values.html')
+    if (!read(constants).includes('id="io.mandate"')) {
+        write(constants, read(constants).replace('<section class="constants-summary"', '<a id="io.mandate"></a>$&'))
+    }
+}
