@@ -87,10 +87,12 @@ public final class Fields {
 
     /**
      * Text unchanged; bytes that are not UTF-8 or have control characters in base64 after a mark, because they would
-     * break rows or the terminal.
+     * break rows or the terminal. So is text that begins with that mark.
      */
     public static String printable(ByteString bytes) {
-        boolean printable = bytes.isValidUtf8() && bytes.toStringUtf8().chars().noneMatch(Character::isISOControl);
+        boolean printable = bytes.isValidUtf8()
+                && bytes.toStringUtf8().chars().noneMatch(Character::isISOControl)
+                && !bytes.toStringUtf8().startsWith("base64:");
         return printable ? bytes.toStringUtf8() : "base64:" + base64(bytes);
     }
 

@@ -42,11 +42,18 @@ public final class Screen implements AutoCloseable {
         stty("-g").ifPresent(modes -> {
             savedModes.set(modes);
             Runtime.getRuntime().addShutdownHook(new Thread(this::close, "terminal-modes"));
-            stty("-icanon", "-echo", "min", "1");
+            takeKeys();
             Thread keys = new Thread(this::readKeys, "keys");
             keys.setDaemon(true);
             keys.start();
         });
+    }
+
+    /** Also with each frame: a shell resets the modes when the command is suspended. */
+    private synchronized void takeKeys() {
+        if (savedModes.get() != null) {
+            stty("-icanon", "-echo", "min", "1");
+        }
     }
 
     private void readKeys() {
@@ -68,6 +75,7 @@ public final class Screen implements AutoCloseable {
 
     /** Draws over the last frame, in the size that the terminal has now. */
     public void draw(Frame frame) {
+        takeKeys();
         String[] size = stty("size")
                 .filter(text -> text.matches("[1-9]\\d{0,4} [1-9]\\d{0,4}"))
                 .orElse("24 80")
@@ -93,7 +101,7 @@ public final class Screen implements AutoCloseable {
 
     /** Gives the terminal its modes back. Idempotent. */
     @Override
-    public void close() {
+    public synchronized void close() {
         String modes = savedModes.getAndSet(null);
         if (modes != null) {
             stty(modes);

@@ -250,11 +250,14 @@ class AccessTest {
     @Test
     void consolesAreLimitedAndAClosedOneMakesRoom() throws Exception {
         List<BlockingClientCall<?, View>> open = new ArrayList<>();
-        for (int i = 0; i < 32; i++) {
+        for (int i = 0; i < 28; i++) {
             open.add(console(app, ViewRequest.Section.KEYS, "a"));
             open.get(i).read();
         }
-        assertThatThrownBy(console(app, ViewRequest.Section.KEYS, "a")::read).hasMessageContaining("32 consoles");
+        assertThatThrownBy(console(app, ViewRequest.Section.KEYS, "a")::read).hasMessageContaining("28 consoles");
+        BlockingClientCall<?, View> ofRoot = console(root, ViewRequest.Section.KEYS, "a");
+        assertThat(ofRoot.read()).isNotNull();
+        ofRoot.cancel("closed", null);
 
         open.get(0).cancel("closed", null);
 

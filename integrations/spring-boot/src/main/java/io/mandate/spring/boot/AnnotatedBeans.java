@@ -5,15 +5,23 @@ import jakarta.annotation.PreDestroy;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.CommandLineRunner;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -28,6 +36,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     private final ConfigurableListableBeanFactory beans;
     private final Environment environment;
     private final ApplicationCandidates candidates;
+    private final Map<String, Class<?>> examined = new ConcurrentHashMap<>();
 
     AnnotatedBeans(ConfigurableListableBeanFactory beans, Environment environment, ApplicationCandidates candidates) {
         this.beans = beans;
@@ -37,12 +46,43 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
+        beans.addBeanPostProcessor(new BeanPostProcessor() {
+            @Override
+            public Object postProcessBeforeInitialization(Object bean, String name) {
+                requireExamined(name, ClassUtils.getUserClass(bean));
+                return bean;
+            }
+        });
         for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
             Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
             if (type != null && !ScopedProxyUtils.isScopedTarget(name)) {
                 add(name, ClassUtils.getUserClass(type));
+                examined.put(name, ClassUtils.getUserClass(type));
             }
         }
+    }
+
+    /** A lazy bean was examined by its declared type, which may not have the annotations of its class. */
+    private void requireExamined(String name, Class<?> type) {
+        if (!examined.getOrDefault(name, type).equals(type)
+                && (!jobs(type).isEmpty()
+                        || (Lifecycle.class.isAssignableFrom(type)
+                                && AnnotatedElementUtils.hasAnnotation(type, LeaderOnly.class)))) {
+            throw new MandateConfigurationException(
+                    "Bean '" + name + "' is made too late for the leader to start it.",
+                    "Declare it as " + type.getName() + ", or with @Lazy(false).");
+        }
+    }
+
+    private static Map<Method, LeaderScheduled> jobs(Class<?> type) {
+        return isCandidate(type)
+                ? annotated(type, method -> AnnotatedElementUtils.findMergedAnnotation(method, LeaderScheduled.class))
+                : Map.of();
+    }
+
+    private static boolean isCandidate(Class<?> type) {
+        return !type.getName().startsWith("org.springframework.")
+                && AnnotationUtils.isCandidateClass(type, LeaderOnly.class);
     }
 
     private void add(String name, Class<?> type) {
@@ -50,8 +90,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         if (ofBean != null) {
             addBean(name, type, ofBean);
         }
-        if (type.getName().startsWith("org.springframework.")
-                || !AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
+        if (!isCandidate(type)) {
             return;
         }
         annotated(type, method -> LeaderOnlyAdvisor.annotation(method, type)).forEach((method, annotation) -> {
@@ -61,7 +100,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             requireIntercepted(name, method);
             candidate(annotation.election());
         });
-        annotated(type, method -> AnnotatedElementUtils.findMergedAnnotation(method, LeaderScheduled.class))
+        jobs(type)
                 .forEach((method, annotation) -> LeaderJob.of(
                                 name, singleton(name), method, annotation, environment::resolveRequiredPlaceholders)
                         .ifPresent(candidate(annotation.election())::add));
@@ -99,12 +138,23 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                     "Spring calls it on all instances",
                     "Listen for LeadershipGainedEvent and LeadershipLostEvent.");
         }
+        if (isCalledAtStart(name, method)) {
+            throw ignored(method, "Spring calls it before a leader is known", "Listen for LeadershipGainedEvent.");
+        }
         if (beans.containsSingleton(name) && !AopUtils.isAopProxy(beans.getBean(name))) {
             throw ignored(
                     method,
                     "its bean was made before there were proxies",
                     "Do not inject the bean into a post-processor.");
         }
+    }
+
+    private boolean isCalledAtStart(String name, Method method) {
+        return (method.getName().equals("run")
+                        && (beans.isTypeMatch(name, ApplicationRunner.class)
+                                || beans.isTypeMatch(name, CommandLineRunner.class)))
+                || Stream.of(ContextRefreshedEvent.class, ApplicationStartedEvent.class, ApplicationReadyEvent.class)
+                        .anyMatch(event -> LeaderOnlyAdvisor.listensFor(event, method));
     }
 
     private boolean isCalledWithoutProxy(String name, Method method) {

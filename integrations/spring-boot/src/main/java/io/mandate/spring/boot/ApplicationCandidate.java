@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.Phased;
+import org.springframework.context.SmartLifecycle;
 
 /**
  * This instance's part in one election. In each term it admits calls, starts the beans, and publishes an event. Before
@@ -111,10 +113,10 @@ public final class ApplicationCandidate {
             // What follows is the same as in a hand-over.
         } finally {
             try {
+                current.beginCleanUp();
                 drain(started, admitted);
                 if (announced) {
-                    events.publishEvent(new LeadershipLostEvent(
-                            term, term.remaining().isZero() ? term.ended().join() : TermEnd.RESIGNED));
+                    announceLoss(term);
                 }
             } finally {
                 current.leave();
@@ -126,7 +128,9 @@ public final class ApplicationCandidate {
     private void drain(Deque<Lifecycle> started, TermCalls admitted) {
         for (Lifecycle bean : started) {
             try {
-                bean.stop();
+                stopBean(bean);
+            } catch (InterruptedException overdue) {
+                Thread.currentThread().interrupt();
             } catch (RuntimeException failed) {
                 LOG.error("leader-bean-did-not-stop election={} bean={}", name, bean, failed);
             }
@@ -138,6 +142,25 @@ public final class ApplicationCandidate {
             }
         } catch (InterruptedException overdue) {
             LOG.warn("leader-calls-still-run election={} remedy=\"raise mandate.drain-timeout\"", name);
+        }
+    }
+
+    private static void stopBean(Lifecycle bean) throws InterruptedException {
+        if (bean instanceof SmartLifecycle smart && smart.isRunning()) {
+            CountDownLatch stopped = new CountDownLatch(1);
+            smart.stop(stopped::countDown);
+            stopped.await();
+        } else {
+            bean.stop();
+        }
+    }
+
+    private void announceLoss(Term term) {
+        try {
+            events.publishEvent(new LeadershipLostEvent(
+                    term, term.remaining().isZero() ? term.ended().join() : TermEnd.RESIGNED));
+        } catch (RuntimeException failed) {
+            LOG.error("lost-event-failed election={} consequence=\"later listeners were not called\"", name, failed);
         }
     }
 }

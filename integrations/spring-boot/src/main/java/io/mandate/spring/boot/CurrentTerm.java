@@ -15,8 +15,11 @@ public final class CurrentTerm {
     private final Term term;
     private final @Nullable CurrentTerm outer = INNERMOST.get();
 
+    private boolean cleansUp;
+
     private CurrentTerm(Term term) {
         this.term = term;
+        this.cleansUp = cleansUp();
     }
 
     /**
@@ -46,6 +49,16 @@ public final class CurrentTerm {
         CurrentTerm entered = new CurrentTerm(term);
         INNERMOST.set(entered);
         return entered;
+    }
+
+    /** From now on this thread stops beans and tells listeners, which a refused call must not cut short. */
+    void beginCleanUp() {
+        cleansUp = true;
+    }
+
+    static boolean cleansUp() {
+        CurrentTerm current = INNERMOST.get();
+        return current != null && current.cleansUp;
     }
 
     void leave() {

@@ -15,8 +15,10 @@ import java.lang.annotation.Target;
  *       {@link NotLeaderException}. A hand-over waits for calls that are under way.
  *   <li><b>A {@link org.springframework.context.Lifecycle} bean</b> is started when a term begins, and stopped before
  *       the election is released. If its class is not yours, annotate its {@code @Bean} method, and turn its automatic
- *       start off.
- *   <li><b>Another class</b>: all its public methods are restricted, except those of {@code Object}.
+ *       start off. If its class is annotated, its {@code @Scheduled} and {@code @EventListener} methods are restricted
+ *       too.
+ *   <li><b>Another class</b>: all its methods are restricted, except private and static ones and those of
+ *       {@code Object}.
  * </ul>
  *
  * <p>As with {@code @Transactional}, a call from within the same bean is not intercepted. A leader can be paused at any

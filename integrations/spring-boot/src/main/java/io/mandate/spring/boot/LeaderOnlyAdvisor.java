@@ -4,9 +4,11 @@ import io.mandate.election.Term;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +17,13 @@ import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -58,11 +63,22 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
     }
 
     private static boolean followsClass(Method method, Class<?> type) {
+        if (Stream.of(Scheduled.class, Schedules.class, EventListener.class)
+                .anyMatch(trigger -> AnnotatedElementUtils.hasAnnotation(method, trigger))) {
+            return true;
+        }
+        // A public final method is refused at the start; other final ones are taken for the class's own helpers.
+        int exempt =
+                Modifier.PRIVATE | Modifier.STATIC | (Modifier.isPublic(method.getModifiers()) ? 0 : Modifier.FINAL);
         return Lifecycle.class.isAssignableFrom(type)
                 ? isStart(method, type)
-                : Modifier.isPublic(method.getModifiers())
-                        && !Modifier.isStatic(method.getModifiers())
-                        && !ReflectionUtils.isObjectMethod(method);
+                : (method.getModifiers() & exempt) == 0 && !ReflectionUtils.isObjectMethod(method);
+    }
+
+    static boolean listensFor(Class<?> event, Method method) {
+        EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
+        return List.of(method.getParameterTypes()).contains(event)
+                || (listener != null && List.of(listener.classes()).contains(event));
     }
 
     static boolean isStart(Method method, Class<?> type) {
@@ -78,6 +94,11 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
         ApplicationCandidate candidate =
                 candidates.get().in(environment.resolveRequiredPlaceholders(annotation.election()));
         Optional<Term> ofCaller = CurrentTerm.of(candidate.name());
+        if (ofCaller.isPresent() && CurrentTerm.cleansUp()) {
+            return !ofCaller.get().remaining().isZero() || listensFor(LeadershipLostEvent.class, method)
+                    ? proceed(call, ofCaller.get())
+                    : skip(method, annotation, candidate);
+        }
         if (ofCaller.isPresent()) {
             // Work of a term that is over must not go on with the token of a later one.
             ofCaller.get().requireValid(Duration.ZERO);
@@ -88,16 +109,20 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
         }
         TermCalls calls = candidate.enterCall();
         if (calls == null) {
-            if (annotation.required() || method.getReturnType() != void.class) {
-                throw new NotLeaderException(method, candidate.name());
-            }
-            return null;
+            return skip(method, annotation, candidate);
         }
         try {
             return proceed(call, calls.term());
         } finally {
             calls.leave();
         }
+    }
+
+    private static @Nullable Object skip(Method method, LeaderOnly annotation, ApplicationCandidate candidate) {
+        if (annotation.required() || method.getReturnType() != void.class) {
+            throw new NotLeaderException(method, candidate.name());
+        }
+        return null;
     }
 
     private static @Nullable Object proceed(MethodInvocation call, Term term) throws Throwable {

@@ -98,7 +98,20 @@ class AutoConfigurationTest {
     }
 
     @Test
+    void aDatabaseAtAUrlHasTheSameTableAsTheDataSourceWouldHave() {
+        String url = "jdbc:h2:mem:" + UUID.randomUUID();
+        onDatabase
+                .withPropertyValues("mandate.store.url=" + url, "mandate.store.jdbc.table=leases")
+                .run(context -> {
+                    Journal.await(context, "gained shop");
+                    assertThat(new JdbcTemplate(new DriverManagerDataSource(url)).queryForList("SELECT * FROM leases"))
+                            .isNotEmpty();
+                });
+    }
+
+    @Test
     void wrongPropertiesAreReportedWithTheirRemedy() {
+        assertReports(onDatabase.withPropertyValues("mandate.electon=x"), "mandate.electon");
         assertReports(Instances.runner(), "Set mandate.store.url");
         assertReports(onDatabase.withPropertyValues("mandate.store.url=redis://host"), "add the adapter");
         assertReports(onDatabase.withPropertyValues("mandate.store.url="), "no scheme");

@@ -23,11 +23,13 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 
 @Tag("integration")
@@ -40,7 +42,7 @@ class LeaderAnnotationsTest {
 
     @LeaderOnly
     static class Methods {
-        public void run(Runnable work) {
+        void run(Runnable work) {
             work.run();
         }
 
@@ -207,6 +209,53 @@ class LeaderAnnotationsTest {
         eventually("the bean runs", leader.getBean(Own.class)::isRunning);
     }
 
+    @LeaderOnly
+    static class Listening extends Own {
+        private final Journal journal;
+        private final Methods methods;
+
+        Listening(Journal journal, Methods methods) {
+            super(journal);
+            this.journal = journal;
+            this.methods = methods;
+        }
+
+        @EventListener
+        void hear(String news) {
+            journal.lines.add(news);
+        }
+
+        @EventListener(LeadershipLostEvent.class)
+        void lost() {
+            methods.run(() -> journal.lines.add("work without a term"));
+            journal.lines.add("cleaned up");
+        }
+
+        @Override
+        public void stop(Runnable stopped) {
+            CompletableFuture.runAsync(this::stop)
+                    .thenRun(() -> journal.lines.add("stopped later"))
+                    .thenRun(stopped);
+        }
+    }
+
+    @Test
+    void restrictedListenersHearNothingOnAFollowerButDoHearOfASuddenLoss() {
+        ApplicationContext leader = leader("", Listening.class, Methods.class);
+        ApplicationContext follower = instances.start("", Listening.class, Methods.class);
+        follower.publishEvent("news");
+        assertThat(Journal.of(follower)).isEmpty();
+
+        Term term = leader.getBean(Methods.class).term();
+        assertThatThrownBy(() -> new Fence("shop", Long.MAX_VALUE).admit("file", term))
+                .isInstanceOf(StaleTokenException.class);
+
+        Journal.await(leader, "lost SUPERSEDED");
+        Journal.await(leader, "cleaned up");
+        Journal.await(leader, "stopped later");
+        assertThat(Journal.of(leader)).doesNotContain("work without a term");
+    }
+
     static class Stuck {
         final CompletableFuture<Boolean> runs = new CompletableFuture<>();
         final CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
@@ -312,6 +361,20 @@ class LeaderAnnotationsTest {
         void work() {}
     }
 
+    @LeaderOnly
+    static class Runner implements CommandLineRunner {
+        @Override
+        public void run(String... arguments) {}
+    }
+
+    static class Hidden {
+        @Bean
+        @Lazy
+        Object late() {
+            return new Stuck();
+        }
+    }
+
     static class StartsByItself {
         @Bean
         @LeaderOnly
@@ -348,6 +411,8 @@ class LeaderAnnotationsTest {
                         "static or final",
                         AtStart.class,
                         "on all instances",
+                        Runner.class,
+                        "before a leader is known",
                         StartsByItself.class,
                         "isAutoStartup",
                         TwoTimes.class,
@@ -363,5 +428,7 @@ class LeaderAnnotationsTest {
                         .hasMessageContaining(message));
         assertThatThrownBy(() -> instances.start("mandate.election=", Methods.class))
                 .hasMessageContaining("spring.application.name");
+        assertThatThrownBy(() -> instances.start("", Hidden.class).getBean("late"))
+                .hasMessageContaining("too late");
     }
 }

@@ -68,7 +68,10 @@ public final class MandateLockRegistry implements LockRegistry, AutoCloseable {
         return builders.get().name(name).lock();
     }
 
-    /** Refuses further acquisitions. Locks that are held stay so until they are unlocked. */
+    /**
+     * Refuses further acquisitions. Locks that are held stay so until they are unlocked, and threads that wait go on
+     * waiting.
+     */
     @Override
     public void close() {
         closed = true;

@@ -89,7 +89,10 @@ public final class TermLock implements Lock {
         }
     }
 
-    /** The time includes the store's answers; zero or less is {@link #tryLock()}. */
+    /**
+     * The time includes the store's answers. With less than a second it begins as {@link #tryLock()}, so it gets a free
+     * lock.
+     */
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         if (Thread.interrupted()) {
@@ -97,6 +100,9 @@ public final class TermLock implements Lock {
         }
         if (time <= 0 || holdings.containsKey(owner())) {
             return tryLock();
+        }
+        if (unit.toSeconds(time) == 0 && tryLock()) {
+            return true;
         }
         DistributedLock lock = locks.get();
         try {

@@ -46,6 +46,8 @@ class MandateLockRegistryTest {
                 assertThat(two.obtain(key).term().token()).isGreaterThan(first);
                 two.obtain(key).unlock();
             }
+            assertThat(one.obtain("free").tryLock(1, TimeUnit.NANOSECONDS)).isTrue();
+            one.obtain("free").unlock();
         }
     }
 

@@ -26,6 +26,10 @@ import java.util.concurrent.Semaphore;
  */
 public final class Consoles implements AutoCloseable {
     private static final int OPEN_MAX = 32;
+
+    /** Of those, so that other users cannot shut root out. */
+    private static final int KEPT_FOR_ROOT = 4;
+
     private static final int NAME_CHARS_MAX = 1_024;
 
     private final ScheduledExecutorService thread =
@@ -62,7 +66,7 @@ public final class Consoles implements AutoCloseable {
                         (ServerCallStreamObserver<View>) views,
                         thread);
                 caller.authorizeLocally(Requirement.ANY_USER)
-                        .thenRun(() -> admit(request))
+                        .thenRun(() -> admit(request, caller))
                         .thenCompose(admitted -> stream.run().whenComplete((cancelled, failure) -> places.release()))
                         .whenComplete((cancelled, failure) -> {
                             if (failure != null) {
@@ -73,16 +77,17 @@ public final class Consoles implements AutoCloseable {
         };
     }
 
-    private void admit(ViewRequest request) {
+    private synchronized void admit(ViewRequest request, Caller caller) {
         if (Math.max(request.getKey().length(), request.getName().length()) > NAME_CHARS_MAX) {
             throw Status.INVALID_ARGUMENT
                     .withDescription("mandate: a prefix or name may have " + NAME_CHARS_MAX + " characters: shorten it")
                     .asRuntimeException();
         }
-        if (!places.tryAcquire()) {
+        int kept = caller.meets(Requirement.ROOT) ? 0 : KEPT_FOR_ROOT;
+        if (places.availablePermits() <= kept || !places.tryAcquire()) {
             throw Status.RESOURCE_EXHAUSTED
-                    .withDescription(
-                            "mandate: " + OPEN_MAX + " consoles are open at this node: close one, or use another node")
+                    .withDescription("mandate: " + (OPEN_MAX - kept)
+                            + " consoles are open at this node: close one, or use another node")
                     .asRuntimeException();
         }
     }

@@ -74,6 +74,7 @@ final class ElectionIndex {
     private final Map<String, List<KeyValue>> queues = new HashMap<>();
     private final SortedSet<String> elections = new TreeSet<>();
     private final SortedMap<String, Integer> workloads = new TreeMap<>();
+    private final Map<String, Integer> owned = new HashMap<>();
     private boolean incomplete;
 
     private ElectionIndex(Keyspace keyspace) {
@@ -95,6 +96,8 @@ final class ElectionIndex {
                             >= workloads.computeIfAbsent(
                                     partition.group(1), workload -> partitions(keyspace, workload))) {
                 elections.add(name);
+            } else if (!candidates(name).isEmpty()) {
+                owned.merge(partition.group(1), 1, Integer::sum);
             }
         }
         workloads.values().removeIf(partitions -> partitions == 0);
@@ -170,6 +173,11 @@ final class ElectionIndex {
     /** With their numbers of partitions. */
     SortedMap<String, Integer> workloads() {
         return workloads;
+    }
+
+    /** How many partitions of a workload have an owner. */
+    int owned(String workload) {
+        return owned.getOrDefault(workload, 0);
     }
 
     /** The leader first. */

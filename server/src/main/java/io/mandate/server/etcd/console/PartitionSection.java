@@ -7,7 +7,6 @@ import io.mandate.etcdapi.console.WorkloadRow;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.server.etcd.call.Caller;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +22,13 @@ record PartitionSection(ElectionIndex.Latest latest) implements Section {
         List<String> names = ElectionIndex.among(index.workloads().keySet(), request, caller);
         View.Builder view = View.newBuilder().setTotal(names.size()).setNotice(index.notice());
         for (String name : names.subList(0, Math.min(ROWS_MAX, names.size()))) {
-            PartitionMap map = map(index, name);
-            int partitions = map.getOwnersCount();
             view.addWorkloads(WorkloadRow.newBuilder()
                     .setName(name)
-                    .setPartitions(partitions)
-                    .setOwned(partitions - Collections.frequency(map.getOwnersList(), NO_OWNER)));
-            if (!view.hasMap() || name.equals(request.getName())) {
-                view.setMap(map);
-            }
+                    .setPartitions(index.workloads().getOrDefault(name, 0))
+                    .setOwned(index.owned(name)));
+        }
+        if (!names.isEmpty()) {
+            view.setMap(map(index, names.contains(request.getName()) ? request.getName() : names.get(0)));
         }
         return CompletableFuture.completedFuture(view);
     }

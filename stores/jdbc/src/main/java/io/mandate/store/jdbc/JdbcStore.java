@@ -36,6 +36,16 @@ public final class JdbcStore {
         return new EmulatedLeases(records(dataSource, options));
     }
 
+    /**
+     * A store with connections of its own, as {@link JdbcStoreProvider} opens it. On PostgreSQL it always hears
+     * notifications, on one of these.
+     *
+     * @throws IllegalArgumentException if no driver accepts the URL
+     */
+    public static LeaseStore open(String url, JdbcOptions options) {
+        return new JdbcStoreProvider().open(url, options);
+    }
+
     static JdbcRecords records(DataSource dataSource, JdbcOptions options) {
         DataSource direct = options.notifications();
         return new JdbcRecords(Connections.of(dataSource), direct == null ? null : Connections.of(direct), options);

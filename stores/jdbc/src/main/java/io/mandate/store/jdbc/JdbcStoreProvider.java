@@ -31,18 +31,20 @@ public final class JdbcStoreProvider implements StoreProvider {
     /** Does not connect: the first request does. The store closes its connections. */
     @Override
     public LeaseStore open(String address, Duration timeout) {
+        return open(address, JdbcOptions.DEFAULT.timeout(timeout));
+    }
+
+    LeaseStore open(String address, JdbcOptions options) {
         try {
             DriverManager.getDriver(address);
         } catch (SQLException none) {
             throw new IllegalArgumentException("no driver accepts the address "
                     + address.replaceFirst("^([^:]*:[^:]*).*", "$1") + ":…: write it as in " + example()
-                    + ", and add the driver of the database to the class path");
+                    + ", and add the driver of the database to the class path (for the command: drivers/)");
         }
         DriverConnections connections = new DriverConnections(address, login(System.getenv()));
-        return new EmulatedLeases(new JdbcRecords(
-                connections,
-                address.startsWith("jdbc:postgresql:") ? connections : null,
-                JdbcOptions.DEFAULT.timeout(timeout)));
+        return new EmulatedLeases(
+                new JdbcRecords(connections, address.startsWith("jdbc:postgresql:") ? connections : null, options));
     }
 
     static Properties login(Map<String, String> environment) {

@@ -79,7 +79,7 @@ final class Notifications {
                     connections.giveBack(connection);
                 }
             } catch (SQLException | RuntimeException failure) {
-                if (!failing) {
+                if (!failing && !isClosed()) {
                     LOG.warn(
                             "notifications-lost cause=\"{}\" consequence=\"changes are polled\"", failure.getMessage());
                 }
@@ -137,6 +137,9 @@ final class Notifications {
             }
         } catch (ReflectiveOperationException failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+            if (cause instanceof SQLException lost) {
+                throw lost;
+            }
             throw new SQLException("PostgreSQL's driver has no notifications: " + cause, failure);
         }
         return records;

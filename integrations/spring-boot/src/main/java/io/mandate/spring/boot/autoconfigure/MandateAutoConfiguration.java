@@ -74,6 +74,7 @@ public class MandateAutoConfiguration {
     @ConditionalOnMissingBean
     Elections mandateElections(
             LeaseStore store, ElectionRuntime runtime, MandateProperties properties, ApplicationContext context) {
+        MandateProperties.refuseUnknown(context.getEnvironment());
         Executor threads = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                         && Runtime.version().feature() >= 21
                 ? new VirtualThreadTaskExecutor(THREADS)

@@ -4,11 +4,22 @@ import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.core.env.Environment;
 
 /**
  * The properties of elections.
@@ -49,5 +60,18 @@ public record MandateProperties(
                 .ttl(Objects.requireNonNullElse(own.ttl, ttl))
                 .drainTimeout(Objects.requireNonNullElse(own.drainTimeout, drainTimeout))
                 .priority(Objects.requireNonNullElse(own.priority, priority));
+    }
+
+    /** With a misspelt name an instance would lead another election. The other two prefixes check themselves. */
+    static void refuseUnknown(Environment environment) {
+        List<ConfigurationPropertySource> sources = new ArrayList<>();
+        ConfigurationPropertySources.get(environment)
+                .forEach(source ->
+                        sources.add(source.filter(name -> !name.toString().matches("mandate\\.(store|guard)\\..*"))));
+        new Binder(sources, new PropertySourcesPlaceholdersResolver(environment))
+                .bind(
+                        "mandate",
+                        Bindable.of(MandateProperties.class),
+                        new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
     }
 }

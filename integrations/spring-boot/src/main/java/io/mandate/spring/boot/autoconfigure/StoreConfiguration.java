@@ -21,6 +21,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /** The store that the properties describe, unless the application has a bean of its own. */
 @Configuration(proxyBeanMethods = false)
@@ -52,6 +53,9 @@ class StoreConfiguration {
         String directory = properties.embedded().dataDir();
         if (url != null && directory != null) {
             throw new IllegalArgumentException("url and embedded.data-dir name two stores: remove one");
+        }
+        if (url != null && StringUtils.startsWithIgnoreCase(url, "jdbc:")) {
+            return JdbcStore.open(url, options(properties, null));
         }
         if (url != null) {
             if (url.matches("(?i)(etcd|http)s?:.*")) {
@@ -86,14 +90,12 @@ class StoreConfiguration {
                     "Set mandate.store.url, as to etcd://host:2379 or kubernetes:, or define a"
                             + " DataSource or a LeaseStore. In a test, use @AutoConfigureMandate.");
         }
-        StoreProperties.Jdbc jdbc = properties.jdbc();
-        return JdbcStore.on(
-                dataSource,
-                new JdbcOptions(
-                        jdbc.table(),
-                        jdbc.replication(),
-                        properties.timeout(),
-                        jdbc.notifications() ? dataSource : null));
+        return JdbcStore.on(dataSource, options(properties, properties.jdbc().notifications() ? dataSource : null));
+    }
+
+    private static JdbcOptions options(StoreProperties properties, @Nullable DataSource notifications) {
+        return new JdbcOptions(
+                properties.jdbc().table(), properties.jdbc().replication(), properties.timeout(), notifications);
     }
 
     /** After the store, which was made later. */

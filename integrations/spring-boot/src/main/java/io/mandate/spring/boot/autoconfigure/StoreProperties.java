@@ -14,7 +14,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param url Address of the store, as 'etcd://host:2379' or 'kubernetes:'. Without one, the application's DataSource is
  *     the store.
  * @param timeout Time limit of one request.
- * @param jdbc The store on the application's DataSource.
+ * @param jdbc The store on the application's DataSource, or at a JDBC URL.
  * @param embedded A node of Mandate within the application.
  */
 @ConfigurationProperties(prefix = "mandate.store", ignoreUnknownFields = false)
@@ -24,12 +24,12 @@ public record StoreProperties(
         @DefaultValue Jdbc jdbc,
         @DefaultValue Embedded embedded) {
     /**
-     * The store on the application's data source.
+     * The store in a database.
      *
      * @param table Name of the table, also with its schema.
      * @param replication Whether a failover of the database may lose commits.
      * @param notifications Whether to hear of changes at once, on PostgreSQL, for one connection of the pool. A
-     *     hand-over then takes milliseconds.
+     *     hand-over then takes milliseconds. A store at a URL always does.
      */
     public record Jdbc(
             @DefaultValue("mandate") String table,
