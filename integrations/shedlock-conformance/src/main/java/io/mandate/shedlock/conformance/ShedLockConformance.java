@@ -10,9 +10,12 @@ import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegr
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** ShedLock's own tests of providers, on one store. */
 @Timeout(600)
+@Execution(ExecutionMode.SAME_THREAD) // The tests share the names of their locks.
 public abstract class ShedLockConformance extends AbstractExtensibleLockProviderIntegrationTest {
     @AutoClose
     @SuppressWarnings("NullAway.Init") // JUnit calls open() first.
