@@ -196,7 +196,7 @@ class ClientCommandsTest {
         assertThat(mandate("lease", "ttl", NO_SUCH_LEASE).exitCode()).isEqualTo(ExitCode.NO);
         assertThat(mandate("lease", "keep-alive", NO_SUCH_LEASE).exitCode()).isEqualTo(ExitCode.NO);
         assertThat(mandate("lease", "ttl", NO_SUCH_LEASE, "--json").out())
-                .containsExactly("{\"lease\":\"" + NO_SUCH_LEASE + "\",\"ttlMillis\":0}");
+                .containsExactly("{\"lease\":\"" + NO_SUCH_LEASE + "\",\"ttlMillis\":0,\"keys\":[]}");
         for (Outcome refused : List.of(
                 mandate("lease", "revoke", NO_SUCH_LEASE), mandate("put", "leased/b", "x", "--lease", NO_SUCH_LEASE))) {
             assertThat(refused.exitCode()).isEqualTo(ExitCode.NO);
