@@ -3,8 +3,8 @@ package io.mandate.server;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Lease;
+import io.mandate.server.lease.CandidateKey;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,9 +14,8 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /**
- * The number of elections, by their candidates' keys: {@code <election>/<lease in hexadecimal>}, perhaps followed by a
- * hyphen and more. Writes count nothing. A scrape may run on the node's loop, so it gets the last count, and starts the
- * next one on another thread. Thread-safe.
+ * The number of elections, by their {@linkplain CandidateKey candidates' keys}. Writes count nothing. A scrape may run
+ * on the node's loop, so it gets the last count, and starts the next one on another thread. Thread-safe.
  */
 final class ElectionCount implements DoubleSupplier {
     /** Of the leases and the keys on them in one group. With more the number is unknown: a count needs memory. */
@@ -69,11 +68,7 @@ final class ElectionCount implements DoubleSupplier {
                 if (++visits > VISITS_MAX) {
                     return Double.NaN;
                 }
-                String text = new String(key.sharedArray(), StandardCharsets.ISO_8859_1);
-                int slash = text.lastIndexOf('/');
-                if (slash >= 0 && (text + "-").startsWith(Long.toHexString(lease.id()) + "-", slash + 1)) {
-                    elections.add(ByteBuffer.wrap(key.sharedArray(), 0, slash));
-                }
+                CandidateKey.electionOf(key, lease.id()).ifPresent(elections::add);
             }
         }
         return elections.size();

@@ -169,6 +169,7 @@ public final class JdbcGuard implements Guard<Connection> {
      * {@linkplain #fence(Term, Connection) fences} first.
      *
      * @param operation gets the connection itself, and must not end its transaction
+     * @throws SQLException if the database fails; roll the transaction back after this and every other exception
      */
     public String once(Term term, Connection connection, String operationId, GuardedWork<Connection, String> operation)
             throws SQLException {

@@ -92,6 +92,8 @@ public final class TermLock implements Lock {
     /**
      * The time includes the store's answers. With less than a second it begins as {@link #tryLock()}, so it gets a free
      * lock.
+     *
+     * @throws CannotAcquireLockException if the store does not answer that first attempt within 10 s
      */
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {

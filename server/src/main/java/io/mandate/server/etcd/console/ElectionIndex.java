@@ -8,6 +8,7 @@ import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
+import io.mandate.server.lease.CandidateKey;
 import io.mandate.server.raft.Replica;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -32,8 +33,7 @@ import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elections and workloads in a keyspace, found by the form of their keys. A candidate is a key {@code NAME/LEASE}
- * or {@code NAME/LEASE-…} on that lease, as the election library and etcd's own recipes write it. The elections
+ * The elections and workloads in a keyspace, found by {@linkplain CandidateKey the form of their keys}. The elections
  * {@code NAME/0}, {@code NAME/1} … are partitions if there is a plan of that name.
  */
 final class ElectionIndex {
@@ -115,12 +115,10 @@ final class ElectionIndex {
     }
 
     private void addIfCandidate(KeyValue leased) {
-        String key = text(leased.key());
-        int slash = key.lastIndexOf('/');
-        if (slash > 0 && (key + "-").startsWith(Long.toHexString(leased.leaseId()) + "-", slash + 1)) {
-            queues.computeIfAbsent(key.substring(0, slash), first -> new ArrayList<>(1))
-                    .add(leased);
-        }
+        CandidateKey.electionOf(leased.key(), leased.leaseId())
+                .map(name -> StandardCharsets.UTF_8.decode(name).toString())
+                .ifPresent(name -> queues.computeIfAbsent(name, first -> new ArrayList<>(1))
+                        .add(leased));
     }
 
     /** 0 if there is no plan. */
