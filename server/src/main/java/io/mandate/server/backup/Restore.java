@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.server.files.PrivateFiles;
+import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.StoppedNode;
 import java.io.IOException;
