@@ -2,14 +2,20 @@ package io.mandate.server.raft;
 
 import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.TransportException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Calls from this node to a group's leader on another node. A leader that is paused or cut off keeps its connections
- * and does not respond; so calls to it fail as soon as another leader is known. Thread-safe.
+ * Calls from this node to a group's leader on another node. A leader that has transferred its leadership still
+ * responds. One that is paused or cut off keeps its connections and does not. So a call fails when another leader is
+ * known, and an election timeout has passed since the former one was last heard as the leader. After a failover that
+ * time has passed already.
+ *
+ * <p>{@link #call} is thread-safe; everything else runs on the node's loop.
  */
 final class LeaderCalls {
     private record Pending(long leader, CompletableFuture<byte[]> response) {}
@@ -18,36 +24,46 @@ final class LeaderCalls {
     private final int group;
     private final KnownLeader known;
     private final long timeoutMillis;
+    private final long electionTimeoutNanos;
     private final AtomicLong calls = new AtomicLong();
 
     /** In the order of the calls, so that they also fail in it. */
     private final Map<Long, Pending> inFlight = new ConcurrentSkipListMap<>();
 
-    LeaderCalls(PeerNetwork network, int group, KnownLeader known, long timeoutMillis) {
+    /** When each member was last heard as the leader; {@link #expire} removes what is too old. */
+    private final Map<Long, Long> heardNanos = new HashMap<>();
+
+    LeaderCalls(PeerNetwork network, int group, KnownLeader known, RaftSettings settings) {
         this.network = network;
         this.group = group;
         this.known = known;
-        this.timeoutMillis = timeoutMillis;
+        this.timeoutMillis = settings.requestTimeoutMillis();
+        this.electionTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(settings.electionTimeoutMillis());
     }
 
-    /** Calls {@code leader}; fails with a {@link TransportException}, also when another node becomes leader. */
+    /** Calls {@code leader}; fails with a {@link TransportException}. */
     CompletableFuture<byte[]> call(long leader, int kind, byte[] request) {
         CompletableFuture<byte[]> response = network.call(leader, group, kind, request, timeoutMillis);
         long number = calls.incrementAndGet();
         inFlight.put(number, new Pending(leader, response));
         response.whenComplete((bytes, failure) -> inFlight.remove(number));
-        leaderChanged(); // perhaps before this call was registered
         return response;
     }
 
-    /** Fails the calls to a node that leads no more, once another one does. */
-    void leaderChanged() {
+    /** A message of the member that leads has arrived. */
+    void heard(long leader, long nowNanos) {
+        heardNanos.put(leader, nowNanos);
+    }
+
+    /** Fails the calls that a former leader has not answered in time. */
+    void expire(long nowNanos) {
         long leader = known.leader();
-        if (leader == 0) {
+        if (leader == 0 || inFlight.isEmpty()) {
             return;
         }
+        heardNanos.values().removeIf(heard -> nowNanos - heard >= electionTimeoutNanos);
         for (Pending pending : inFlight.values()) {
-            if (pending.leader != leader) {
+            if (pending.leader != leader && !heardNanos.containsKey(pending.leader)) {
                 pending.response.completeExceptionally(new TransportException("another node became the leader"));
             }
         }

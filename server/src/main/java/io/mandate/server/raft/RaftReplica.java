@@ -33,6 +33,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,7 +100,7 @@ public final class RaftReplica implements Replica {
         this.network = driver.network();
         this.self = options.memberId();
         this.leader = new KnownLeader(self);
-        this.leaderCalls = new LeaderCalls(network, group, leader, settings.requestTimeoutMillis());
+        this.leaderCalls = new LeaderCalls(network, group, leader, settings);
         this.noLeaderWarning = new NoLeaderWarning(
                 group,
                 leader,
@@ -220,6 +222,9 @@ public final class RaftReplica implements Replica {
         RaftCore core = running().core();
         core.advanceTo(nowNanos);
         core.receive(message);
+        if (message.from() == core.leader()) {
+            leaderCalls.heard(message.from(), nowNanos);
+        }
     }
 
     /** Takes up what was asked for since the last turn. */
@@ -230,6 +235,7 @@ public final class RaftReplica implements Replica {
         reads.expire(nowNanos);
         warnIfLeaderless(nowNanos);
         leaderMayHaveChanged(core);
+        leaderCalls.expire(nowNanos);
         core.wantCommits(machine.isAwaited());
         propose(core);
         reads.begin(core, leader.isSelf());
@@ -454,7 +460,6 @@ public final class RaftReplica implements Replica {
                     group,
                     core.leader() == 0 ? "none" : Long.toHexString(core.leader()),
                     core.term());
-            leaderCalls.leaderChanged();
         }
     }
 
@@ -626,9 +631,15 @@ public final class RaftReplica implements Replica {
         proposals.forEach(queue::add);
         driver.wake();
         CompletableFuture<byte[]> response = new CompletableFuture<>();
-        CompletableFuture.allOf(
-                        proposals.stream().map(proposal -> proposal.outcome).toArray(CompletableFuture<?>[]::new))
-                .whenComplete((all, failed) -> response.complete(OutcomesCodec.write(proposals)));
+        AtomicInteger open = new AtomicInteger(proposals.size());
+        BiConsumer<Outcome, Throwable> completed = (outcome, failure) -> {
+            if (open.decrementAndGet() == 0) {
+                response.complete(OutcomesCodec.write(proposals));
+            }
+        };
+        for (Proposal proposal : proposals) {
+            proposal.outcome.whenComplete(completed);
+        }
         return response;
     }
 

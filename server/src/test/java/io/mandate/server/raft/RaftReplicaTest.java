@@ -246,6 +246,22 @@ class RaftReplicaTest {
     }
 
     @Test
+    void writesThroughAnyNodeSurviveTransfersOfLeadershipAndAreAppliedOnce() {
+        try (TestCluster cluster = new TestCluster(directory, 3, 1, 10_000, 3_000).startAll()) {
+            List<CompletableFuture<Outcome>> writes = new ArrayList<>();
+            Request put = Request.of(TxnOperation.Put.of(Bytes.utf8("a"), Bytes.utf8("1")));
+            long before = get(cluster.leader().propose(put)).revision();
+            for (int transfer = 0; transfer < 20; transfer++) {
+                CompletableFuture<Void> moved = cluster.leader().moveLeader(TestCluster.id(cluster.follower()));
+                cluster.all().forEach(replica -> writes.add(replica.propose(put)));
+                get(moved);
+                writes.forEach(TestCluster::get);
+            }
+            assertThat(get(cluster.leader().propose(put)).revision()).isEqualTo(before + writes.size() + 1);
+        }
+    }
+
+    @Test
     void anOversizedRequestIsRefused() {
         try (TestCluster cluster = new TestCluster(directory, 1, 200).startAll()) {
             RaftReplica replica = cluster.leader();

@@ -1,5 +1,7 @@
 package io.mandate.verify.dashboards;
 
+import io.grpc.StatusRuntimeException;
+import io.grpc.Status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -44,10 +46,19 @@ class DashboardsTest {
         try (ProcessCluster cluster = ProcessCluster.of(TestedServer.mandate(), 2, directory, "--groups", "2");
                 Prometheus prometheus = Prometheus.scraping(cluster.endpoints(), directory)) {
             cluster.start();
-            Dashboard.read("nodes.json").assertAnsweredBy(prometheus, () -> NodeClient.put(cluster.node(0), "k", "v"));
+            Dashboard.read("nodes.json").assertAnsweredBy(prometheus, () -> write(cluster));
             assertThat(prometheus.answers("mandate_leases{group=\"2\"}"))
                     .as("a query that finds nothing")
                     .isFalse();
+        }
+    }
+
+    /** The write only moves the meters, and is repeated: on a busy machine an election may fail one. */
+    private static void write(ProcessCluster cluster) {
+        try {
+            NodeClient.put(cluster.node(0), "k", "v");
+        } catch (StatusRuntimeException failed) {
+            assertThat(failed.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         }
     }
 
