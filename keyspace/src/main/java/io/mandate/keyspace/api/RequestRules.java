@@ -51,7 +51,7 @@ public record RequestRules(int txnOperationsMax) {
         Optional<Violation> violation = operation.accept(new Shape(txnOperationsMax, 0));
         if (violation.isEmpty()
                 && operation instanceof TxnOperation.Txn txn
-                && (Writes.of(txn.success()) == null || Writes.of(txn.failure()) == null)) {
+                && (Writes.conflict(txn.success()) || Writes.conflict(txn.failure()))) {
             return Optional.of(Violation.DUPLICATE_KEY);
         }
         return violation;
@@ -120,6 +120,13 @@ public record RequestRules(int txnOperationsMax) {
     private static final class Writes {
         private final Set<Bytes> puts = new HashSet<>();
         private final List<KeyRange> deletes = new ArrayList<>();
+
+        /** Most branches have a single operation, which needs no set of keys. */
+        static boolean conflict(List<TxnOperation> operations) {
+            boolean several =
+                    operations.size() > 1 || (operations.size() == 1 && operations.get(0) instanceof TxnOperation.Txn);
+            return several && of(operations) == null;
+        }
 
         /** The writes of {@code operations}, or null if they conflict. */
         static @Nullable Writes of(List<TxnOperation> operations) {

@@ -26,7 +26,10 @@ public final class TxnBranches {
     }
 
     public static TxnBranches of(TxnOperation.Txn txn, Predicate<Compare> holds) {
-        boolean succeeded = txn.compares().stream().allMatch(holds);
+        boolean succeeded = true;
+        for (Compare compare : txn.compares()) {
+            succeeded = succeeded && holds.test(compare);
+        }
         List<TxnOperation> operations = succeeded ? txn.success() : txn.failure();
         List<TxnBranches> nested = new ArrayList<>(0);
         for (TxnOperation operation : operations) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 
 /** Metrics of applied commands. Written by the thread that applies, read by any. */
 public final class ApplyMeters {
@@ -33,23 +34,22 @@ public final class ApplyMeters {
     private final LongAdder leasesEnded = new LongAdder();
     private final LongAdder leasesExpired = new LongAdder();
     private final Histogram leaseSeconds = Histogram.exponential(1, 2, 24);
-    private final Map<CommandKind, Histogram> durations;
+    private final Map<String, Histogram> succeeded = histogramsByOperation();
+    private final Map<String, Histogram> refused = histogramsByOperation();
 
-    ApplyMeters() {
-        Map<CommandKind, Histogram> all = new HashMap<>();
-        for (String operation : EtcdOperationName.ALL) {
-            all.put(new CommandKind(operation, true), Histogram.exponential(0.0001, 2, 20));
-            all.put(new CommandKind(operation, false), Histogram.exponential(0.0001, 2, 20));
-        }
-        durations = Map.copyOf(all);
+    ApplyMeters() {}
+
+    private static Map<String, Histogram> histogramsByOperation() {
+        return EtcdOperationName.ALL.stream()
+                .collect(Collectors.toMap(operation -> operation, operation -> Histogram.exponential(0.0001, 2, 20)));
     }
 
     void applied(Command command, Applied applied, long nanos) {
         if (nanos > SLOW_NANOS) {
             slow.increment();
         }
-        boolean success = !(applied.outcome() instanceof Outcome.Refused);
-        Objects.requireNonNull(durations.get(new CommandKind(command.accept(ETCD_OPERATION_NAME), success)))
+        Map<String, Histogram> durations = applied.outcome() instanceof Outcome.Refused ? refused : succeeded;
+        Objects.requireNonNull(durations.get(command.accept(ETCD_OPERATION_NAME)))
                 .observeNanos(nanos);
         if (!isRepeated(applied)) {
             operations.add(applied.outcome());
@@ -116,7 +116,10 @@ public final class ApplyMeters {
 
     /** The durations of applying commands, in seconds, by kind. */
     public Map<CommandKind, Histogram> durations() {
-        return durations;
+        Map<CommandKind, Histogram> all = new HashMap<>();
+        succeeded.forEach((operation, histogram) -> all.put(new CommandKind(operation, true), histogram));
+        refused.forEach((operation, histogram) -> all.put(new CommandKind(operation, false), histogram));
+        return all;
     }
 
     private static final class EtcdOperationName implements Command.Handler<String> {

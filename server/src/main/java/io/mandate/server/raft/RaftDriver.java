@@ -263,7 +263,9 @@ public final class RaftDriver {
         long nowNanos = loop.nanoTime();
         replicas.forEach(replica -> replica.begin(nowNanos));
         for (List<Step> steps = nextSteps(replicas); !steps.isEmpty(); steps = nextSteps(replicasOf(steps))) {
-            steps.forEach(step -> step.ready().messages().forEach(message -> add(step.replica(), message)));
+            for (Step step : steps) {
+                add(step.replica(), step.ready().messages());
+            }
             flush();
             writes.add(opened, steps);
             steps.forEach(step -> step.replica().proceed(step.ready()));
@@ -273,7 +275,9 @@ public final class RaftDriver {
 
     /** All that these steps, and those before, have to write is on the disk. */
     private void written(List<Step> steps) {
-        steps.forEach(step -> step.ready().durableMessages().forEach(message -> add(step.replica(), message)));
+        for (Step step : steps) {
+            add(step.replica(), step.ready().durableMessages());
+        }
         flush();
         steps.forEach(step -> step.replica().persisted(step.ready()));
     }
@@ -287,7 +291,17 @@ public final class RaftDriver {
     }
 
     private static List<RaftReplica> replicasOf(List<Step> steps) {
-        return steps.stream().map(Step::replica).toList();
+        List<RaftReplica> active = new ArrayList<>(steps.size());
+        for (Step step : steps) {
+            active.add(step.replica());
+        }
+        return active;
+    }
+
+    private void add(RaftReplica replica, List<Message> messages) {
+        for (Message message : messages) {
+            add(replica, message);
+        }
     }
 
     private void add(RaftReplica replica, Message message) {

@@ -97,9 +97,14 @@ final class RequestBatch implements Command {
 
     /** @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch */
     List<Request> requests(PeerVersions versions) {
-        return proposals.isEmpty()
-                ? decode(encoded(), versions, (request, bytes) -> request)
-                : proposals.stream().map(proposal -> proposal.request).toList();
+        if (proposals.isEmpty()) {
+            return decode(encoded(), versions, (request, bytes) -> request);
+        }
+        List<Request> requests = new ArrayList<>(proposals.size());
+        for (Proposal proposal : proposals) {
+            requests.add(proposal.request);
+        }
+        return requests;
     }
 
     /**

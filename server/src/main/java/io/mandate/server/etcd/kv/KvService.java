@@ -205,7 +205,11 @@ public final class KvService extends KVGrpc.KVImplBase {
             return deleted.previous().size();
         }
         if (outcome instanceof Outcome.Decided decided) {
-            return decided.outcomes().stream().mapToLong(KvService::keyValues).sum();
+            long sum = 0;
+            for (Outcome nested : decided.outcomes()) {
+                sum += keyValues(nested);
+            }
+            return sum;
         }
         return 0;
     }
