@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Calls from this node to a group's leader on another node. A leader that has transferred its leadership still
  * responds. One that is paused or cut off keeps its connections and does not. So a call fails when another leader is
- * known, and an election timeout has passed since the former one was last heard as the leader. After a failover that
- * time has passed already.
+ * known, and an election timeout has passed since the former one was last heard as the leader. An election after a
+ * timeout has used up that time, and the calls to a dead process fail with its connection.
  *
  * <p>{@link #call} is thread-safe; everything else runs on the node's loop.
  */

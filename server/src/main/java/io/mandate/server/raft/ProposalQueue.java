@@ -51,6 +51,11 @@ final class ProposalQueue {
         return pending.count();
     }
 
+    /** Whether requests wait for entries that this node has appended, perhaps in an earlier term. */
+    boolean hasAppended() {
+        return !appended.isEmpty();
+    }
+
     Histogram durations() {
         return durations;
     }

@@ -78,6 +78,9 @@ public final class RaftDriver {
     private @Nullable Future<?> timer;
     private long timerNanos;
 
+    /** Null until {@link #drain} is called. */
+    private @Nullable CompletableFuture<Void> drained;
+
     /** The last heartbeat to a member, whose response is awaited. */
     private record Heartbeat(long previousIndex, long sentNanos) {}
 
@@ -271,6 +274,9 @@ public final class RaftDriver {
             steps.forEach(step -> step.replica().proceed(step.ready()));
         }
         scheduleNext(nowNanos);
+        if (drained != null && replicas.stream().noneMatch(RaftReplica::expectsOutcomes)) {
+            drained.complete(null);
+        }
     }
 
     /** All that these steps, and those before, have to write is on the disk. */
@@ -374,6 +380,13 @@ public final class RaftDriver {
     /** Transfers the groups that this node leads; completes when other nodes lead them, or cannot. */
     public CompletableFuture<Void> handOver() {
         return placement.handOver();
+    }
+
+    /** Completes when no proposal waits for a leader's decision, also none that other nodes have forwarded. */
+    CompletableFuture<Void> drain() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        execute(() -> drained = done);
+        return done;
     }
 
     /** Fails pending requests, and all later ones; the log is not used after that. */

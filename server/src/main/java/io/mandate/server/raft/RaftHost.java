@@ -38,6 +38,9 @@ public final class RaftHost implements AutoCloseable {
 
     private static final long HAND_OVER_MILLIS_MAX = 1_500;
 
+    /** For the requests that were held during the hand-over: the next leader needs a few forces of its log. */
+    private static final long DRAIN_MILLIS_MAX = 1_000;
+
     /** How long a stop waits for the loop, which a disk that does not respond can block. */
     private static final long LOOP_MILLIS_MAX = 1_000;
 
@@ -267,6 +270,11 @@ public final class RaftHost implements AutoCloseable {
         }
         stopped = true;
         handOver();
+        if (runningLogIsOpen()) {
+            driver.drain()
+                    .completeOnTimeout(null, DRAIN_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    .join();
+        }
         driver.stop()
                 .completeOnTimeout(null, LOOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .join();

@@ -236,7 +236,7 @@ public final class RaftReplica implements Replica {
         warnIfLeaderless(nowNanos);
         leaderMayHaveChanged(core);
         leaderCalls.expire(nowNanos);
-        core.wantCommits(machine.isAwaited());
+        core.wantCommits(machine.isAwaited() || queue.hasAppended());
         propose(core);
         reads.begin(core, leader.isSelf());
         membershipChanges.advance(core, leader.isSelf(), nowNanos);
@@ -482,6 +482,11 @@ public final class RaftReplica implements Replica {
 
     long dueNanos() {
         return running().core().dueNanos();
+    }
+
+    /** Whether proposals wait, and there is a leader to decide them. */
+    boolean expectsOutcomes() {
+        return queue.pending() > 0 && leader.leader() != 0;
     }
 
     boolean hasWaiting() {

@@ -98,7 +98,9 @@ class GroupsTest {
     private static void awaitPreferredLeaders(TestCluster cluster) {
         List<Long> byAddress = cluster.membersByAddress();
         eventually("preferred leaders", () -> {
-            for (int group = 0; group < GROUPS; group++) {
+            for (int group = 0;
+                    group < cluster.host(byAddress.get(0)).replicas().size();
+                    group++) {
                 if (!cluster.get(byAddress.get(group % byAddress.size()), group)
                         .status()
                         .isLeader()) {

@@ -262,6 +262,24 @@ class RaftReplicaTest {
     }
 
     @Test
+    void aLeaderThatStopsCompletesTheWritesThatItHeldDuringItsHandOver() {
+        try (TestCluster cluster = new TestCluster(directory, 3, 1, 10_000, 3_000).startAll()) {
+            RaftReplica leaving = cluster.leader();
+            put(leaving, "a", "0");
+            CompletableFuture<Outcome> held = new CompletableFuture<>();
+            leaving.addListener(new StateMachineListener() {
+                @Override
+                public void leadershipLost() {
+                    leaving.propose(Request.of(TxnOperation.Put.of(Bytes.utf8("a"), Bytes.utf8("1"))))
+                            .whenComplete((outcome, failure) -> held.complete(outcome));
+                }
+            });
+            cluster.stop(TestCluster.id(leaving));
+            assertThat(get(held)).isInstanceOf(Outcome.Written.class);
+        }
+    }
+
+    @Test
     void anOversizedRequestIsRefused() {
         try (TestCluster cluster = new TestCluster(directory, 1, 200).startAll()) {
             RaftReplica replica = cluster.leader();

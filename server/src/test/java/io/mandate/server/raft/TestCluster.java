@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -175,12 +176,12 @@ final class TestCluster implements AutoCloseable {
     }
 
     RaftReplica leader(int group) {
-        eventually(
-                "a leader of group " + group,
-                () -> all(group).stream().anyMatch(replica -> replica.status().isLeader()));
-        return all(group).stream()
-                .filter(replica -> replica.status().isLeader())
-                .findFirst()
+        return eventually(
+                        "a leader of group " + group,
+                        () -> all(group).stream()
+                                .filter(replica -> replica.status().isLeader())
+                                .findFirst(),
+                        Optional::isPresent)
                 .orElseThrow();
     }
 

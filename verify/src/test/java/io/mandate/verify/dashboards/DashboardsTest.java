@@ -1,10 +1,10 @@
 package io.mandate.verify.dashboards;
 
-import io.grpc.StatusRuntimeException;
-import io.grpc.Status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.partition.Partition;
