@@ -383,7 +383,7 @@ public final class RaftDriver {
     }
 
     /** Completes when no proposal waits for a leader's decision, also none that other nodes have forwarded. */
-    CompletableFuture<Void> drain() {
+    public CompletableFuture<Void> drain() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         execute(() -> drained = done);
         return done;

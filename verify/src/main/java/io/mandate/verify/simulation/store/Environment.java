@@ -132,6 +132,10 @@ final class Environment {
 
     /** Tells the transcript what happens to a machine or a group. */
     void tell(Object subject, String what) {
-        timeline.tell(() -> String.format("%-8s  %s", subject, what));
+        timeline.tell(() -> line(subject, what));
+    }
+
+    static String line(Object subject, String what) {
+        return String.format("%-8s  %s", subject, what);
     }
 }

@@ -16,6 +16,7 @@ import io.mandate.verify.faults.HistoryChecker;
 import io.mandate.verify.faults.KeyVersion;
 import io.mandate.verify.faults.LogEntry;
 import io.mandate.verify.faults.Violation;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -142,7 +143,7 @@ final class HistoryClients {
 
     private static KeyVersion versionOf(KeyValue keyValue) {
         return new KeyVersion(
-                Long.parseLong(keyValue.value().toString().strip()),
+                Long.parseLong(new String(keyValue.value().sharedArray(), StandardCharsets.US_ASCII).strip()),
                 keyValue.modRevision(),
                 keyValue.createRevision(),
                 keyValue.version());
@@ -154,7 +155,7 @@ final class HistoryClients {
     }
 
     private void tell(Object request, String answer) {
-        environment.tell("group " + group, request + " -> " + answer);
+        environment.timeline.tell(() -> Environment.line("group " + group, request + " -> " + answer));
     }
 
     private static String describe(KeyVersion seen) {

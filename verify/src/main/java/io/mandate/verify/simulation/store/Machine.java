@@ -21,7 +21,7 @@ final class Machine {
 
     static final int PORT = 2380;
 
-    private static final long HAND_OVER_NANOS_MAX = 1_500_000_000;
+    private static final long STOP_NANOS_MAX = 2_500_000_000L;
 
     /** The disk has no power. */
     private static final class PowerCut extends RuntimeException {
@@ -165,15 +165,16 @@ final class Machine {
         start();
     }
 
-    /** The node hands over what it leads, fails the rest, and ends. */
+    /** The node hands over what it leads, completes the writes that it has held, fails the rest, and ends. */
     void stop() {
         NodeProcess stopping = process;
         if (stopping != null) {
             environment.tell(this, "stops");
-            later(stopping, HAND_OVER_NANOS_MAX, this::kill);
+            later(stopping, STOP_NANOS_MAX, this::kill);
             RaftDriver driver = stopping.driver();
             stopping.loop()
                     .execute(() -> driver.handOver()
+                            .thenCompose(done -> driver.drain())
                             .thenCompose(done -> driver.stop())
                             .thenRun(() -> later(stopping, 0, this::kill)));
         }

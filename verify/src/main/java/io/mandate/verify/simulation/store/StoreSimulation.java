@@ -37,6 +37,11 @@ public final class StoreSimulation {
     private static final long PROGRESS_NANOS_MAX = 30_000 * MILLIS;
 
     /**
+     * Requests in bursts form batches and fill queues. A high load all the time costs more, and meets no more faults.
+     */
+    private static final int BURST_REQUESTS_MAX = 60;
+
+    /**
      * What happened in a seed.
      *
      * @param violation the violated invariant, with the evidence; null if there is none
@@ -74,9 +79,9 @@ public final class StoreSimulation {
                         1 + random.nextInt(3),
                         electionTimeoutMillis / (4 + random.nextInt(6)),
                         electionTimeoutMillis,
-                        20 + random.nextLong(300),
+                        20 + random.nextLong(120),
                         1 << 20));
-        requestNanosMax = MILLIS + random.nextLong(60 * MILLIS);
+        requestNanosMax = 30 * MILLIS + random.nextLong(60 * MILLIS);
         disturbNanosMax = random.nextInt(3) == 0 ? 100 * MILLIS : 600 * MILLIS;
         for (GroupWitness witness : environment.witnesses) {
             HistoryClients group = new HistoryClients(environment, clients.size());
@@ -100,7 +105,7 @@ public final class StoreSimulation {
             environment.machines().forEach(Machine::start);
             watchers.forEach(WatchingClient::start);
             clients.forEach(group -> new SessionClient(environment, group, 4 * requestNanosMax, () -> stopped).start());
-            request();
+            keepRequesting();
             operate();
             disturb();
             timeline.runUntil(FAULTY_NANOS);
@@ -125,6 +130,20 @@ public final class StoreSimulation {
     }
 
     /** The requests of all clients but those with a loop of their own. */
+    private void keepRequesting() {
+        if (!stopped) {
+            request();
+            timeline.in(random.nextLong(requestNanosMax), this::keepRequesting);
+        }
+    }
+
+    private void burst() {
+        long nanos = MILLIS << random.nextInt(9);
+        for (int left = random.nextInt(BURST_REQUESTS_MAX); left > 0; left--) {
+            timeline.in(random.nextLong(nanos), this::request);
+        }
+    }
+
     private void request() {
         if (stopped) {
             return;
@@ -137,7 +156,6 @@ public final class StoreSimulation {
             case 2, 3, 4, 5, 6, 7, 8 -> clients.get(group).read(machine);
             default -> clients.get(group).write(machine);
         }
-        timeline.in(random.nextLong(requestNanosMax), this::request);
     }
 
     private void compact(int group, Machine machine) {
@@ -157,7 +175,7 @@ public final class StoreSimulation {
             return;
         }
         Machine machine = environment.anyMachine();
-        switch (random.nextInt(15)) {
+        switch (random.nextInt(16)) {
             case 0, 1 -> machine.kill();
             case 2 -> machine.losePower();
             case 3, 4 -> machine.losePowerAfter(random.nextLong(2L << random.nextInt(8)));
@@ -171,6 +189,7 @@ public final class StoreSimulation {
             case 13 ->
                 changeMembers(
                         machine, MemberRequest.remove(environment.anyMachine().id()));
+            case 14 -> burst();
             default -> moveLeader(machine);
         }
         timeline.in(random.nextLong(disturbNanosMax), this::disturb);
