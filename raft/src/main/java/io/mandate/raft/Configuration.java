@@ -147,6 +147,11 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
 
     @Override
     public String toString() {
-        return "voters " + voters + (learners.isEmpty() ? "" : " learners " + learners);
+        return "voters " + inHex(voters) + (learners.isEmpty() ? "" : " learners " + inHex(learners));
+    }
+
+    /** As etcd's tools print the ids of members. */
+    private static List<String> inHex(List<Long> members) {
+        return members.stream().map(Long::toHexString).toList();
     }
 }

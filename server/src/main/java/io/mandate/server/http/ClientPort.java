@@ -44,12 +44,12 @@ public final class ClientPort implements AutoCloseable {
 
     private final List<Server> servers = new ArrayList<>();
     private final OpenConnections connections;
-    private final JsonGateway gateway;
+    private final HttpConnection.Site site;
     private final List<EventLoopGroup> ownLoops;
 
-    private ClientPort(OpenConnections connections, JsonGateway gateway, List<EventLoopGroup> ownLoops) {
+    private ClientPort(OpenConnections connections, HttpConnection.Site site, List<EventLoopGroup> ownLoops) {
         this.connections = connections;
-        this.gateway = gateway;
+        this.site = site;
         this.ownLoops = ownLoops;
     }
 
@@ -129,8 +129,9 @@ public final class ClientPort implements AutoCloseable {
                 content.origins(),
                 limits,
                 new UnfinishedRequests(limits.unfinishedBytesMax(), content.refusals()),
+                new UnaryCalls(),
                 content.refusals());
-        ClientPort port = new ClientPort(connections, gateway, ownLoops);
+        ClientPort port = new ClientPort(connections, site, ownLoops);
         for (Address address : addresses) {
             try {
                 port.servers.add(builder(address.socket, content, limits)
@@ -199,10 +200,16 @@ public final class ClientPort implements AutoCloseable {
     /** Waits up to a second for calls in progress, then closes the remaining connections. */
     @Override
     public void close() {
-        servers.forEach(Server::shutdown);
+        close(STOP_SECONDS_MAX);
+    }
+
+    void close(int waitSecondsMax) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSecondsMax);
         try {
+            site.unaryCalls().drain(deadlineNanos);
+            servers.forEach(Server::shutdown);
             for (Server server : servers) {
-                if (!server.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+                if (!server.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                     connections.closeAll();
                     server.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
                 }
@@ -211,7 +218,7 @@ public final class ClientPort implements AutoCloseable {
             servers.forEach(Server::shutdownNow);
             Thread.currentThread().interrupt();
         }
-        gateway.close();
+        site.gateway().close();
         ownLoops.forEach(loop -> loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly());
     }
 }

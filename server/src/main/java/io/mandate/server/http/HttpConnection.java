@@ -1,6 +1,7 @@
 package io.mandate.server.http;
 
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.mandate.server.meter.Quoted;
@@ -40,6 +41,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private static final String METHOD_NOT_ALLOWED = "Method Not Allowed";
 
+    private static final String STOPPING = "mandate: this node is stopping: send the request to another one";
+
     /** What all connections of a port share. */
     record Site(
             Map<String, Page> pages,
@@ -47,6 +50,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             Set<String> origins,
             PortLimits limits,
             UnfinishedRequests unfinished,
+            UnaryCalls unaryCalls,
             Refusals refusals) {}
 
     private final Site site;
@@ -58,6 +62,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private boolean handling;
 
     private @Nullable GatewayCall call;
+    private boolean callIsUnary;
     private @Nullable Future<?> deadline;
 
     private HttpConnection(Site site) {
@@ -136,7 +141,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (context.isRemoved()) {
             return;
         }
-        call = null;
+        endCall();
         restartDeadline(context);
         FullHttpRequest request = queued.poll();
         handling = request != null;
@@ -180,8 +185,28 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             exchange.send(GatewayJson.error(
                     Status.PERMISSION_DENIED.withDescription("mandate: this page's origin is not in --cors")));
         } else {
-            cancelDeadline();
-            call = site.gateway.call(method.get(), request, exchange);
+            beginCall(method.get(), request, exchange);
+        }
+    }
+
+    private void beginCall(
+            ServerMethodDefinition<Message, Message> method, FullHttpRequest request, HttpExchange exchange) {
+        if (method.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
+            callIsUnary = site.unaryCalls.enter();
+            if (!callIsUnary) {
+                exchange.send(GatewayJson.error(Status.UNAVAILABLE.withDescription(STOPPING)));
+                return;
+            }
+        }
+        cancelDeadline();
+        call = site.gateway.call(method, request, exchange);
+    }
+
+    private void endCall() {
+        call = null;
+        if (callIsUnary) {
+            callIsUnary = false;
+            site.unaryCalls.leave();
         }
     }
 
@@ -216,6 +241,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (call != null) {
             call.cancel();
         }
+        endCall();
         queued.forEach(FullHttpRequest::release);
         queued.clear();
         unfinished.releaseAll();

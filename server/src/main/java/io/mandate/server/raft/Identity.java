@@ -245,10 +245,10 @@ final class Identity implements AutoCloseable {
         return bootstrapped;
     }
 
-    /** Returns why a node cannot belong to this cluster, if it cannot. */
+    /** Returns why a node cannot belong to this cluster, if it cannot. Both nodes print the reason. */
     Optional<String> rejectionReason(PeerHello other) {
         if (other.clusterId() != options.clusterId()) {
-            return Optional.of("it belongs to cluster " + Long.toHexString(other.clusterId()) + ", this node to "
+            return Optional.of("one node belongs to cluster " + Long.toHexString(other.clusterId()) + ", the other to "
                     + Long.toHexString(options.clusterId())
                     + ": check --initial-cluster and --initial-cluster-token on both; a member that was added needs"
                     + " --initial-cluster-state existing");
@@ -260,7 +260,7 @@ final class Identity implements AutoCloseable {
     static Optional<String> rejectionOfGroups(int others, int own) {
         return others == own
                 ? Optional.empty()
-                : Optional.of("it was started with --groups " + others + ", this node with --groups " + own
+                : Optional.of("one node was started with --groups " + others + ", the other with --groups " + own
                         + ": the number is fixed when the cluster is bootstrapped and must be the same on all members");
     }
 

@@ -165,6 +165,11 @@ final class Membership implements ClusterMembers {
         for (RaftReplica replica : driver.replicas()) {
             Configuration configuration = replica.configuration();
             present.addAll(configuration.members());
+            // A leader that removes itself needs its connections to commit that, and to name its successor.
+            present.addAll(replica.appliedConfiguration().members());
+            if (replica.status().hasLeader()) {
+                present.add(replica.status().leaderId());
+            }
             complete &= replica.isConfigurationCommitted()
                     && Members.of(configuration).version() == latest.version();
         }
@@ -255,7 +260,7 @@ final class Membership implements ClusterMembers {
 
     /** Decides a change on the leader of group 0. */
     private CompletableFuture<Members> decide(MemberRequest request, long deadlineNanos) {
-        return runningMembers().thenCompose(running -> {
+        return runningMembers(ANSWER_MILLIS_MAX).thenCompose(running -> {
             if (request.kind() == MemberRequest.Kind.JOIN) {
                 requireVacant(request, running);
             }
@@ -276,10 +281,10 @@ final class Membership implements ClusterMembers {
     }
 
     /** Asks all members: the connection to a host that is dead, paused or cut off stays open for a while. */
-    private CompletableFuture<Set<Long>> runningMembers() {
+    CompletableFuture<Set<Long>> runningMembers(long answerMillisMax) {
         Set<Long> running = ConcurrentHashMap.newKeySet();
         CompletableFuture<?>[] answers = members().list().stream()
-                .map(member -> isRunning(member.id()).thenAccept(runs -> {
+                .map(member -> isRunning(member.id(), answerMillisMax).thenAccept(runs -> {
                     if (runs) {
                         running.add(member.id());
                     }
@@ -288,10 +293,10 @@ final class Membership implements ClusterMembers {
         return CompletableFuture.allOf(answers).thenApply(all -> running);
     }
 
-    private CompletableFuture<Boolean> isRunning(long member) {
+    CompletableFuture<Boolean> isRunning(long member, long answerMillisMax) {
         return member == self
                 ? CompletableFuture.completedFuture(true)
-                : network.call(member, 0, PeerMessages.IS_RUNNING, new byte[0], ANSWER_MILLIS_MAX)
+                : network.call(member, 0, PeerMessages.IS_RUNNING, new byte[0], answerMillisMax)
                         .handle((answer, failure) -> failure == null);
     }
 

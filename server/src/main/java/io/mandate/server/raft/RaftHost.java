@@ -64,6 +64,7 @@ public final class RaftHost implements AutoCloseable {
     private @Nullable SegmentLog log;
     private boolean started;
     private boolean stopped;
+    private long handOverNanosLeft = TimeUnit.MILLISECONDS.toNanos(HAND_OVER_MILLIS_MAX);
 
     /**
      * Opens the data directory; {@link #start} joins the cluster, {@link #stop} releases everything, started or not. A
@@ -249,13 +250,15 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Transfers the leadership of every group that this node leads, all at once; returns when other nodes lead, or the
-     * transfer has failed.
+     * transfer has failed. All calls together wait for 1.5 seconds at most.
      */
-    public void handOver() {
-        if (runningLogIsOpen()) {
+    public synchronized void handOver() {
+        if (runningLogIsOpen() && handOverNanosLeft > 0) {
+            long beganNanos = System.nanoTime();
             driver.handOver()
-                    .completeOnTimeout(null, HAND_OVER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(null, handOverNanosLeft, TimeUnit.NANOSECONDS)
                     .join();
+            handOverNanosLeft -= System.nanoTime() - beganNanos;
         }
     }
 

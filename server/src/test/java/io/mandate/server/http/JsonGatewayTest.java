@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.mandate.etcdapi.DeleteRangeResponse;
 import io.mandate.etcdapi.WatchResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,25 @@ class JsonGatewayTest {
         assertThat(connection.response()).startsWith("HTTP/1.1 200");
         assertThat(connection.response()).startsWith("HTTP/1.1 501");
         assertThat(port.calls).containsExactly("range k", "range ");
+    }
+
+    @Test
+    void aPortThatClosesAnswersTheCallsThatHaveBegunAndRefusesLaterOnes() throws Exception {
+        RawConnection deleting = port.connect().send(post("/v3/kv/deleterange", "A: b", ""));
+        eventually("the call", () -> !port.deletions.isEmpty());
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(
+                () -> port.port.close(PortFixture.WAIT_SECONDS_MAX), task -> new Thread(task).start());
+        String later;
+        do {
+            later = range("Connection: close", "");
+        } while (later.startsWith("HTTP/1.1 200"));
+        assertThat(later).startsWith("HTTP/1.1 503").contains("this node is stopping");
+
+        StreamObserver<DeleteRangeResponse> responses = port.deletions.remove();
+        responses.onNext(DeleteRangeResponse.newBuilder().setDeleted(3).build());
+        responses.onCompleted();
+        assertThat(deleting.response()).endsWith("{\"deleted\":\"3\"}");
+        closed.join();
     }
 
     @Test

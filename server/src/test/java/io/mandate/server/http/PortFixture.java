@@ -7,6 +7,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.mandate.etcdapi.DeleteRangeRequest;
+import io.mandate.etcdapi.DeleteRangeResponse;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.PutResponse;
@@ -49,6 +51,9 @@ final class PortFixture implements AutoCloseable {
     final List<String> calls = new CopyOnWriteArrayList<>();
     /** The open streams. */
     final BlockingQueue<StreamObserver<WatchResponse>> streams = new LinkedBlockingQueue<>();
+
+    /** The deletions, which wait for their responses. */
+    final BlockingQueue<StreamObserver<DeleteRangeResponse>> deletions = new LinkedBlockingQueue<>();
 
     final TextMetrics textMetrics = new TextMetrics();
     final ClientPort port;
@@ -152,6 +157,11 @@ final class PortFixture implements AutoCloseable {
             calls.add("range " + request.getKey().toStringUtf8());
             responses.onNext(RangeResponse.newBuilder().setCount(7).build());
             responses.onCompleted();
+        }
+
+        @Override
+        public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> responses) {
+            deletions.add(responses);
         }
 
         @Override

@@ -280,6 +280,26 @@ class RaftReplicaTest {
     }
 
     @Test
+    void aLeaderDoesNotHandOverToAMemberThatStandsStill() {
+        try (TestCluster cluster = new TestCluster(directory, 3, 1, 10_000, 3_000).startAll()) {
+            long leaving = TestCluster.id(cluster.leader());
+            List<Long> others = cluster.membersByAddress().stream()
+                    .filter(member -> member != leaving)
+                    .toList();
+            CompletableFuture<Void> resumed = new CompletableFuture<>();
+            cluster.host(others.get(0)).loop().execute(resumed::join);
+            try {
+                cluster.host(leaving).handOver();
+                eventually(
+                        "the member that runs to lead",
+                        () -> cluster.get(others.get(1)).status().isLeader());
+            } finally {
+                resumed.complete(null);
+            }
+        }
+    }
+
+    @Test
     void anOversizedRequestIsRefused() {
         try (TestCluster cluster = new TestCluster(directory, 1, 200).startAll()) {
             RaftReplica replica = cluster.leader();
