@@ -41,9 +41,11 @@ public final class ElectionMetrics implements MeterBinder, AutoCloseable {
         runtime.addMonitor(bound.computeIfAbsent(registry, first -> new RuntimeMeters(first, tags)));
     }
 
-    /** Stops counting. */
+    /** Stops counting, and removes the gauges. */
     @Override
     public void close() {
         bound.values().forEach(runtime::removeMonitor);
+        bound.values().forEach(RuntimeMeters::removeGauges);
+        bound.clear();
     }
 }

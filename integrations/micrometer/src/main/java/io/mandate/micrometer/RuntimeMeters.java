@@ -37,6 +37,7 @@ final class RuntimeMeters implements ElectionMonitor {
     private final Timer renewed;
     private final Timer notRenewed;
     private final Map<Kind, Map<String, OfSubject>> subjects = new EnumMap<>(Kind.class);
+    private final Set<Gauge> gauges = ConcurrentHashMap.newKeySet();
 
     RuntimeMeters(MeterRegistry registry, Tags common) {
         this.registry = registry;
@@ -75,7 +76,7 @@ final class RuntimeMeters implements ElectionMonitor {
     private OfSubject register(Tags tags) {
         Set<Term> held = ConcurrentHashMap.newKeySet();
         // By the terms' own deadlines: a process that wakes from a pause can be scraped before it hears of their end.
-        Gauge.builder(
+        Gauge gauge = Gauge.builder(
                         PREFIX + "terms.held",
                         () -> held.stream()
                                 .filter(term -> !term.remaining().isZero())
@@ -83,6 +84,7 @@ final class RuntimeMeters implements ElectionMonitor {
                 .description("Elections led, locks held, partitions owned")
                 .tags(tags)
                 .register(registry);
+        gauges.add(gauge);
         Map<TermEnd, Timer> ended = new EnumMap<>(TermEnd.class);
         for (TermEnd why : TermEnd.values()) {
             ended.put(
@@ -98,6 +100,11 @@ final class RuntimeMeters implements ElectionMonitor {
                 ended,
                 histogram("handovers", "From the request to finish until the next candidate may lead", tags),
                 counter("guard.refusals", "Writes that a resource refused for their token", tags));
+    }
+
+    /** A registry keeps the first gauge of a name, so later meters could not replace these. */
+    void removeGauges() {
+        gauges.forEach(registry::remove);
     }
 
     private static String word(Enum<?> constant) {

@@ -28,10 +28,11 @@ class ElectionMetricsTest {
     private final InMemoryStore store = SimulatedStore.inMemory();
     private final ElectionRuntime runtime = ElectionRuntime.create();
     private final MeterRegistry registry = new SimpleMeterRegistry();
+    private final ElectionMetrics metrics = new ElectionMetrics(runtime);
 
     @BeforeEach
     void bind() {
-        new ElectionMetrics(runtime).bindTo(registry);
+        metrics.bindTo(registry);
     }
 
     @AfterEach
@@ -53,6 +54,19 @@ class ElectionMetricsTest {
 
     private void await(int expected, String meter, String... tags) {
         eventually(meter + " is " + expected, () -> sum(meter, tags), sum -> sum == expected);
+    }
+
+    @Test
+    void metersThatAreBoundAfterOthersWereClosedCountTheTermsThatAreHeld() {
+        Election election = named("billing").join();
+        election.lead().join().close();
+        await(1, "terms.ended");
+        metrics.close();
+        new ElectionMetrics(runtime).bindTo(registry);
+
+        Leadership second = election.lead().join();
+        await(1, "terms.held");
+        second.close();
     }
 
     @Test

@@ -4,18 +4,20 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.ApplicationRunner;
-import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.Lifecycle;
@@ -97,13 +99,23 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             if (LeaderOnlyAdvisor.isStart(method, type) && ofBean == null) {
                 throw ignored(method, "nothing would stop the bean", "Annotate the class.");
             }
-            requireIntercepted(name, method);
+            requireIntercepted(name, type, method);
             candidate(annotation.election());
         });
-        jobs(type)
-                .forEach((method, annotation) -> LeaderJob.of(
-                                name, singleton(name), method, annotation, environment::resolveRequiredPlaceholders)
-                        .ifPresent(candidate(annotation.election())::add));
+        jobs(type).forEach((method, annotation) -> addJob(name, type, method, annotation));
+    }
+
+    private void addJob(String name, Class<?> type, Method method, LeaderScheduled annotation) {
+        ApplicationCandidate candidate = candidate(annotation.election());
+        LeaderOnly restriction = LeaderOnlyAdvisor.annotation(method, type);
+        if (restriction != null && candidate(restriction.election()) != candidate) {
+            throw new MandateConfigurationException(
+                    ClassUtils.getQualifiedMethodName(method)
+                            + " would run only while one instance leads two elections.",
+                    "Name the same election in @LeaderScheduled and in @LeaderOnly.");
+        }
+        LeaderJob.of(name, singleton(name), method, annotation, environment::resolveRequiredPlaceholders)
+                .ifPresent(candidate::add);
     }
 
     private static <A> Map<Method, A> annotated(Class<?> type, MethodIntrospector.MetadataLookup<A> lookup) {
@@ -128,9 +140,12 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         }
     }
 
-    private void requireIntercepted(String name, Method method) {
+    private void requireIntercepted(String name, Class<?> type, Method method) {
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
             throw ignored(method, "it is private, static or final", "Remove that modifier.");
+        }
+        if (LeaderOnlyAdvisor.isHiddenFromProxy(method, type)) {
+            throw ignored(method, "it is not visible in the package of " + type.getName(), "Make it protected.");
         }
         if (isCalledWithoutProxy(name, method)) {
             throw ignored(
@@ -138,7 +153,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                     "Spring calls it on all instances",
                     "Listen for LeadershipGainedEvent and LeadershipLostEvent.");
         }
-        if (isCalledAtStart(name, method)) {
+        if (isCalledAtStart(type, method)) {
             throw ignored(method, "Spring calls it before a leader is known", "Listen for LeadershipGainedEvent.");
         }
         if (beans.containsSingleton(name) && !AopUtils.isAopProxy(beans.getBean(name))) {
@@ -149,10 +164,10 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         }
     }
 
-    private boolean isCalledAtStart(String name, Method method) {
-        return (method.getName().equals("run")
-                        && (beans.isTypeMatch(name, ApplicationRunner.class)
-                                || beans.isTypeMatch(name, CommandLineRunner.class)))
+    private static boolean isCalledAtStart(Class<?> type, Method method) {
+        return LeaderOnlyAdvisor.isRun(method, type)
+                || (method.getName().equals("afterSingletonsInstantiated")
+                        && SmartInitializingSingleton.class.isAssignableFrom(type))
                 || Stream.of(ContextRefreshedEvent.class, ApplicationStartedEvent.class, ApplicationReadyEvent.class)
                         .anyMatch(event -> LeaderOnlyAdvisor.listensFor(event, method));
     }
@@ -161,8 +176,23 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         return AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
                 && (AnnotatedElementUtils.hasAnnotation(method, PostConstruct.class)
                         || AnnotatedElementUtils.hasAnnotation(method, PreDestroy.class)
-                        || (method.getName().equals("afterPropertiesSet")
-                                && beans.isTypeMatch(name, InitializingBean.class)));
+                        || initAndDestroyMethods(name).contains(method.getName()));
+    }
+
+    private Set<String> initAndDestroyMethods(String name) {
+        Set<String> methods = new HashSet<>();
+        if (beans.containsBeanDefinition(name)) {
+            BeanDefinition definition = beans.getMergedBeanDefinition(name);
+            methods.add(definition.getInitMethodName());
+            methods.add(definition.getDestroyMethodName());
+        }
+        if (beans.isTypeMatch(name, InitializingBean.class)) {
+            methods.add("afterPropertiesSet");
+        }
+        if (beans.isTypeMatch(name, DisposableBean.class)) {
+            methods.add("destroy");
+        }
+        return methods;
     }
 
     private static MandateConfigurationException ignored(Method method, String why, String remedy) {

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +29,17 @@ import org.springframework.context.SmartLifecycle;
 public final class ApplicationCandidate {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationCandidate.class);
 
+    /** The interruption follows the end of a term at once. One that comes later would disturb the stop of beans. */
+    private static final long INTERRUPTION_MILLIS_MAX = 100;
+
     private final String name;
     private final ApplicationEventPublisher events;
     private final List<LeaderJob> jobs = new CopyOnWriteArrayList<>();
     private final List<Lifecycle> beans = new CopyOnWriteArrayList<>();
+
+    /** The beans that the present term has started, the last one first. Guarded by itself. */
+    private final Deque<Lifecycle> started = new ArrayDeque<>();
+
     private volatile List<LeaderSchedule> schedules = List.of();
     private volatile @Nullable Election election;
     private volatile @Nullable TermCalls calls;
@@ -85,10 +93,18 @@ public final class ApplicationCandidate {
                     refused, "Correct the properties mandate.* of election '" + name + "'.");
         }
         election = joined;
-        // A start of the context by hand starts all beans.
-        beans.stream().filter(Lifecycle::isRunning).forEach(Lifecycle::stop);
+        stopBeansOfNoTerm();
         schedules = jobs.stream().map(job -> job.startIn(joined)).toList();
         joined.runInEveryTerm(this::lead);
+    }
+
+    /** A start of the context by hand starts all beans. */
+    void stopBeansOfNoTerm() {
+        synchronized (started) {
+            beans.stream()
+                    .filter(bean -> started.stream().noneMatch(own -> own == bean) && bean.isRunning())
+                    .forEach(Lifecycle::stop);
+        }
     }
 
     CompletableFuture<Void> stop() {
@@ -99,22 +115,28 @@ public final class ApplicationCandidate {
         CurrentTerm current = CurrentTerm.enter(term);
         TermCalls admitted = new TermCalls(term);
         calls = admitted;
-        Deque<Lifecycle> started = new ArrayDeque<>();
         boolean announced = false;
         try {
             for (Lifecycle bean : beans) {
-                started.push(bean);
+                synchronized (started) {
+                    started.push(bean);
+                }
                 bean.start();
             }
             announced = true;
-            events.publishEvent(new LeadershipGainedEvent(term));
-            term.resignRequested().get();
+            announceGain(term);
+            if (term.remaining().isZero()) {
+                // The interruption is on its way, unless a listener or a bean has swallowed it.
+                TimeUnit.MILLISECONDS.sleep(INTERRUPTION_MILLIS_MAX);
+            } else {
+                term.resignRequested().get();
+            }
         } catch (InterruptedException over) {
             // What follows is the same as in a hand-over.
         } finally {
             try {
                 current.beginCleanUp();
-                drain(started, admitted);
+                drain(admitted);
                 if (announced) {
                     announceLoss(term);
                 }
@@ -124,17 +146,27 @@ public final class ApplicationCandidate {
         }
     }
 
-    /** Beans first, because they may make calls until they have stopped. */
-    private void drain(Deque<Lifecycle> started, TermCalls admitted) {
-        for (Lifecycle bean : started) {
+    /** A listener that outlasts the term does not keep the beans running. */
+    private void announceGain(Term term) {
+        CompletableFuture<Void> stopInstead = term.ended().thenRun(() -> {
+            CurrentTerm current = CurrentTerm.enter(term);
             try {
-                stopBean(bean);
-            } catch (InterruptedException overdue) {
-                Thread.currentThread().interrupt();
-            } catch (RuntimeException failed) {
-                LOG.error("leader-bean-did-not-stop election={} bean={}", name, bean, failed);
+                current.beginCleanUp();
+                stopBeans(term);
+            } finally {
+                current.leave();
             }
+        });
+        try {
+            events.publishEvent(new LeadershipGainedEvent(term));
+        } finally {
+            stopInstead.cancel(false);
         }
+    }
+
+    /** Beans first, because they may make calls until they have stopped. */
+    private void drain(TermCalls admitted) {
+        stopBeans(admitted.term());
         admitted.close();
         try {
             if (!admitted.term().remaining().isZero()) {
@@ -142,6 +174,24 @@ public final class ApplicationCandidate {
             }
         } catch (InterruptedException overdue) {
             LOG.warn("leader-calls-still-run election={} remedy=\"raise mandate.drain-timeout\"", name);
+        }
+    }
+
+    private void stopBeans(Term term) {
+        synchronized (started) {
+            TermCalls latest = calls;
+            if (latest == null || latest.term() != term) {
+                return; // they are those of a later term
+            }
+            for (Lifecycle bean = started.poll(); bean != null; bean = started.poll()) {
+                try {
+                    stopBean(bean);
+                } catch (InterruptedException overdue) {
+                    Thread.currentThread().interrupt();
+                } catch (RuntimeException failed) {
+                    LOG.error("leader-bean-did-not-stop election={} bean={}", name, bean, failed);
+                }
+            }
         }
     }
 

@@ -8,14 +8,16 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextStartedEvent;
 
 /**
  * The application's candidates: one for each election that an annotation or a property names. They begin in the last
  * phase of the lifecycle, and so hand over first: before the web server, listeners and pools stop. They campaign again
  * when the context is started again. Thread-safe.
  */
-public final class ApplicationCandidates implements SmartLifecycle {
+public final class ApplicationCandidates implements SmartLifecycle, ApplicationListener<ContextStartedEvent> {
     private final Elections elections;
     private final String defaultElection;
     private final Duration stopTimeout;
@@ -92,6 +94,11 @@ public final class ApplicationCandidates implements SmartLifecycle {
             keepAlive.setDaemon(false);
             keepAlive.start();
         }
+    }
+
+    @Override
+    public void onApplicationEvent(ContextStartedEvent event) {
+        all().forEach(ApplicationCandidate::stopBeansOfNoTerm);
     }
 
     /** Waits, so that other beans of this phase stop later. */

@@ -15,14 +15,14 @@ import java.lang.annotation.Target;
  *       {@link NotLeaderException}. A hand-over waits for calls that are under way.
  *   <li><b>A {@link org.springframework.context.Lifecycle} bean</b> is started when a term begins, and stopped before
  *       the election is released. If its class is not yours, annotate its {@code @Bean} method, and turn its automatic
- *       start off. If its class is annotated, its {@code @Scheduled} and {@code @EventListener} methods are restricted
- *       too.
+ *       start off. If its class is annotated, its {@code @Scheduled} methods and its listeners are restricted too.
  *   <li><b>Another class</b>: all its methods are restricted, except private and static ones and those of
  *       {@code Object}.
  * </ul>
  *
- * <p>As with {@code @Transactional}, a call from within the same bean is not intercepted. A leader can be paused at any
- * time, so writes need a guard.
+ * <p>As with {@code @Transactional}, a call from within the same bean is not intercepted. Only the call is restricted:
+ * a future or a reactive stream that it returns can outlast the term. A leader can be paused at any time, so writes
+ * need a guard.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

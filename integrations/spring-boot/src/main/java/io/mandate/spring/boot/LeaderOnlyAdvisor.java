@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.CommandLineRunner;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
@@ -67,12 +70,30 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
                 .anyMatch(trigger -> AnnotatedElementUtils.hasAnnotation(method, trigger))) {
             return true;
         }
+        if (isHiddenFromProxy(method, type)) {
+            return false;
+        }
         // A public final method is refused at the start; other final ones are taken for the class's own helpers.
         int exempt =
                 Modifier.PRIVATE | Modifier.STATIC | (Modifier.isPublic(method.getModifiers()) ? 0 : Modifier.FINAL);
         return Lifecycle.class.isAssignableFrom(type)
-                ? isStart(method, type)
+                ? isStart(method, type) || isRun(method, type) || isListener(method, type)
                 : (method.getModifiers() & exempt) == 0 && !ReflectionUtils.isObjectMethod(method);
+    }
+
+    /** A proxy is a subclass in the package of the bean's class. */
+    static boolean isHiddenFromProxy(Method method, Class<?> type) {
+        return (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
+                && !method.getDeclaringClass().getPackageName().equals(type.getPackageName());
+    }
+
+    static boolean isRun(Method method, Class<?> type) {
+        return method.getName().equals("run")
+                && (ApplicationRunner.class.isAssignableFrom(type) || CommandLineRunner.class.isAssignableFrom(type));
+    }
+
+    private static boolean isListener(Method method, Class<?> type) {
+        return method.getName().equals("onApplicationEvent") && ApplicationListener.class.isAssignableFrom(type);
     }
 
     static boolean listensFor(Class<?> event, Method method) {

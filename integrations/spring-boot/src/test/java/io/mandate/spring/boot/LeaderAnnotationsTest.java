@@ -11,6 +11,7 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.spring.boot.Instances.Journal;
+import io.mandate.spring.boot.other.PackagePrivateWork;
 import io.mandate.testkit.Eventually;
 import io.mandate.testkit.PausableStore;
 import jakarta.annotation.PostConstruct;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -207,6 +209,47 @@ class LeaderAnnotationsTest {
         leader.getBean(PausableStore.class).resume();
 
         eventually("the bean runs", leader.getBean(Own.class)::isRunning);
+    }
+
+    static class Deaf {
+        final CompletableFuture<Boolean> listens = new CompletableFuture<>();
+        final CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+
+        @EventListener(LeadershipGainedEvent.class)
+        void gained() {
+            listens.complete(true);
+            mayReturn.join();
+            Thread.interrupted();
+        }
+    }
+
+    @Test
+    void aListenerThatIgnoresTheEndOfItsTermKeepsNoBeanRunningAndNoTermFromBeginning() {
+        ApplicationContext leader = instances.start("mandate.ttl=1s", Own.class, Deaf.class);
+        Deaf listener = leader.getBean(Deaf.class);
+        listener.listens.join();
+
+        leader.getBean(PausableStore.class).pause();
+        try {
+            Journal.await(leader, "stop own");
+        } finally {
+            listener.mayReturn.complete(true);
+            leader.getBean(PausableStore.class).resume();
+        }
+
+        eventually("the bean runs", leader.getBean(Own.class)::isRunning);
+    }
+
+    @Test
+    void aStartOfTheContextByHandLeavesNoBeanRunningOnAFollower() {
+        ConfigurableApplicationContext leader = leader("", Parts.class);
+        ConfigurableApplicationContext follower = instances.start("", Parts.class);
+
+        leader.start();
+        follower.start();
+
+        assertThat(leader.getBean("foreign", Part.class).isRunning()).isTrue();
+        assertThat(follower.getBean("foreign", Part.class).isRunning()).isFalse();
     }
 
     @LeaderOnly
@@ -402,6 +445,60 @@ class LeaderAnnotationsTest {
     static class Never {
         @LeaderScheduled(cron = "0 0 0 30 2 *")
         void work() {}
+    }
+
+    static class Inherits extends PackagePrivateWork {}
+
+    static class Migration {
+        @LeaderOnly
+        void migrate() {}
+    }
+
+    static class Migrates {
+        @Bean(initMethod = "migrate")
+        Migration migration() {
+            return new Migration();
+        }
+    }
+
+    static class AfterSingletons implements SmartInitializingSingleton {
+        @LeaderOnly
+        @Override
+        public void afterSingletonsInstantiated() {}
+    }
+
+    @LeaderOnly
+    static class RunsAsALifecycle extends Own implements CommandLineRunner {
+        RunsAsALifecycle(Journal journal) {
+            super(journal);
+        }
+
+        @Override
+        public void run(String... arguments) {}
+    }
+
+    @LeaderOnly(election = "reports")
+    static class TwoElections {
+        @LeaderScheduled(fixedRate = "1s")
+        void work() {}
+    }
+
+    @Test
+    void methodsThatWouldRunOnAllInstancesOrOnNoneStopTheStart() {
+        Map.of(
+                        Inherits.class,
+                        "not visible",
+                        Migrates.class,
+                        "on all instances",
+                        AfterSingletons.class,
+                        "before a leader is known",
+                        RunsAsALifecycle.class,
+                        "before a leader is known",
+                        TwoElections.class,
+                        "two elections")
+                .forEach((bean, message) -> assertThatThrownBy(() -> instances.start("", bean))
+                        .isInstanceOf(MandateConfigurationException.class)
+                        .hasMessageContaining(message));
     }
 
     @Test

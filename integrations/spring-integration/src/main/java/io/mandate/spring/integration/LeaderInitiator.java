@@ -6,6 +6,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationEventPublisherAware;
@@ -21,6 +22,9 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
  * <p>{@link Candidate#onGranted} may last for the whole term: it is interrupted when it must return. Thread-safe.
  */
 public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
+    /** The interruption follows the end of a term at once. One that comes later would disturb the stop of endpoints. */
+    private static final long INTERRUPTION_MILLIS_MAX = 100;
+
     private final ElectionBuilder builder;
     private final Candidate candidate;
     private final DefaultLeaderEventPublisher events = new DefaultLeaderEventPublisher();
@@ -63,7 +67,12 @@ public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPu
             events.publishOnGranted(this, context, context.getRole());
             granted.run();
             granted.get();
-            resignRequested.get();
+            if (context.isLeader()) {
+                resignRequested.get();
+            } else {
+                // The interruption is on its way, unless the candidate has swallowed it.
+                TimeUnit.MILLISECONDS.sleep(INTERRUPTION_MILLIS_MAX);
+            }
         } catch (InterruptedException | CancellationException finished) {
             // The term is over, or the candidate must hand over.
         } finally {

@@ -2,8 +2,11 @@ package io.mandate.spring.integration;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Election;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.ElectionExtension;
 import io.mandate.testkit.MandateStore;
@@ -71,6 +74,39 @@ class LeaderInitiatorTest {
 
     private static boolean consumes(ApplicationContext instance) {
         return instance.getBean("endpoint", Lifecycle.class).isRunning();
+    }
+
+    @Test
+    void aCandidateThatSwallowsItsInterruptionIsRevokedAndLeadsAgain(MandateStore store) throws Exception {
+        BlockingQueue<Context> granted = new LinkedBlockingQueue<>();
+        BlockingQueue<Context> revoked = new LinkedBlockingQueue<>();
+        LeaderInitiator initiator =
+                new LeaderInitiator(Election.on(store.connect()), new AbstractCandidate("one", "poller") {
+                    @Override
+                    public void onGranted(Context context) {
+                        granted.add(context);
+                        try {
+                            new CountDownLatch(1).await();
+                        } catch (InterruptedException swallowed) {
+                            // As applications do.
+                        }
+                    }
+
+                    @Override
+                    public void onRevoked(Context context) {
+                        revoked.add(context);
+                    }
+                });
+        initiator.setApplicationEventPublisher(event -> {});
+        initiator.start();
+        TermContext first = (TermContext) granted.take();
+
+        assertThatThrownBy(() -> new Fence("poller", Long.MAX_VALUE).admit("file", first.term()))
+                .isInstanceOf(StaleTokenException.class);
+
+        assertThat(revoked.take()).isSameAs(first);
+        assertThat(granted.take().isLeader()).isTrue();
+        initiator.stop();
     }
 
     @Test
