@@ -188,6 +188,18 @@ class ElectionCommandsTest {
     }
 
     @Test
+    void aLeaderCannotSendControlCharactersToTheTerminal() throws Exception {
+        try (Leadership leads = lead("escaped", "ada")) {
+            Entry key = store.list("escaped/", 1).toCompletableFuture().get().get(0);
+            store.compareAndSet(key.key(), key.version(), "\u001b[2J", key.leaseId())
+                    .toCompletableFuture()
+                    .get();
+            assertThat(mandate("leader", "escaped").out())
+                    .containsExactly("base64:G1sySg== token " + leads.term().token());
+        }
+    }
+
+    @Test
     void theHistoryTellsTheLatestFirst() throws Exception {
         lead("ended", "ada").close();
         try (Leadership leads = lead("ended", "bob")) {

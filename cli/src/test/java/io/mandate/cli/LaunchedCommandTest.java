@@ -133,6 +133,19 @@ class LaunchedCommandTest {
     }
 
     @Test
+    void leaderStopsWatchingWhenNobodyReads() throws Exception {
+        ShellScript.Outcome outcome = run(Map.of(), """
+                mkfifo leaders
+                $mandate leader unread $store --watch >leaders &
+                head -n 1 leaders
+                $mandate run --election unread $store -- sh -c "while kill -0 $!; do sleep 0.1; done" 2>/dev/null
+                wait $!
+                """);
+        assertThat(outcome.out()).isEqualTo("nobody\n");
+        assertThat(outcome.exitCode()).isZero();
+    }
+
+    @Test
     void aCommandReadsNothingWhereTheCallerClosedItsInput() throws Exception {
         ShellScript.Outcome outcome = run(Map.of(), "$mandate run --election closed $store -- cat <&-");
         assertThat(outcome.out()).isEmpty();

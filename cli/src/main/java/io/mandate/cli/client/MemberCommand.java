@@ -58,7 +58,7 @@ public final class MemberCommand implements Runnable {
         for (Member member : members) {
             rows.add(List.of(
                     Long.toHexString(member.getID()),
-                    isStarted(member) ? member.getName() : "-",
+                    isStarted(member) ? Fields.printable(member.getName()) : "-",
                     role(member),
                     String.join(",", member.getPeerURLsList()),
                     isStarted(member) ? String.join(",", member.getClientURLsList()) : "not started"));

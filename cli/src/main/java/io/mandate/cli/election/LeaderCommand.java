@@ -41,14 +41,25 @@ public final class LeaderCommand implements Callable<Integer> {
         try (OpenStore open = store.open(name);
                 Election election = observer(open)) {
             if (watch) {
-                election.observe(this::print);
-                // Until this process ends.
-                new CountDownLatch(1).await();
+                return watch(election);
             }
             Optional<Leader> leader = election.leader().get();
             print(leader);
             return leader.isPresent() ? ExitCode.OK : ExitCode.NO;
         }
+    }
+
+    /** Until this process ends, or nobody reads its output. */
+    private int watch(Election election) throws InterruptedException {
+        CountDownLatch unread = new CountDownLatch(1);
+        election.observe(leader -> {
+            print(leader);
+            if (output.isClosed()) {
+                unread.countDown();
+            }
+        });
+        unread.await();
+        return ExitCode.OK;
     }
 
     private Election observer(OpenStore open) {
@@ -69,7 +80,7 @@ public final class LeaderCommand implements Callable<Integer> {
                         .with("election", name)
                         .with("leader", leader.map(Leader::candidate).orElse(null))
                         .with("token", leader.map(Leader::token).orElse(null)),
-                leader.map(leads -> leads.candidate() + " token " + leads.token())
+                leader.map(leads -> Fields.printable(leads.candidate()) + " token " + leads.token())
                         .orElse("nobody"));
     }
 }

@@ -1,5 +1,6 @@
 package io.mandate.cli.election;
 
+import io.mandate.cli.command.Fields;
 import io.mandate.election.partition.MemberState;
 import io.mandate.election.partition.PartitionState;
 import io.mandate.election.partition.WorkloadState;
@@ -37,8 +38,8 @@ final class WorkloadTable {
     private static String line(MemberState member) {
         return String.format(
                 MEMBER,
-                member.name(),
-                member.zone().isEmpty() ? "-" : member.zone(),
+                Fields.printable(member.name()),
+                member.zone().isEmpty() ? "-" : Fields.printable(member.zone()),
                 member.weight(),
                 member.capacity() == Integer.MAX_VALUE ? "-" : member.capacity(),
                 member.planned(),
@@ -50,16 +51,16 @@ final class WorkloadTable {
     private static String labels(Map<String, String> labels) {
         return new TreeMap<>(labels)
                 .entrySet().stream()
-                        .map(label -> label.getKey() + "=" + label.getValue())
+                        .map(label -> Fields.printable(label.getKey() + "=" + label.getValue()))
                         .collect(Collectors.joining(" "));
     }
 
     private static String line(PartitionState partition) {
-        String planned = partition.planned().orElse("nobody");
+        String planned = partition.planned().map(Fields::printable).orElse("nobody");
         return String.format(
                 PARTITION,
                 partition.partition(),
-                partition.owner().orElse("nobody"),
+                partition.owner().map(Fields::printable).orElse("nobody"),
                 partition.isMoving() ? planned : "-",
                 partition.token() == 0 ? "-" : partition.token(),
                 partition
@@ -67,7 +68,7 @@ final class WorkloadTable {
                         .map(since -> since.truncatedTo(ChronoUnit.MILLIS))
                         .map(Instant::toString)
                         .orElse("-"),
-                partition.pinned().orElse("-"));
+                partition.pinned().map(Fields::printable).orElse("-"));
     }
 
     /** The numbers of partitions that are owned as planned, moving, and without owner. */
