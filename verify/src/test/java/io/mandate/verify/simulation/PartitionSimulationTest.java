@@ -15,12 +15,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The invariants E2 and P1 to P4 over many seeds. A failure names the command that replays its seed;
- * {@code -Dsimulation.seed} and {@code -Dsimulation.seeds} choose other seeds.
+ * {@code -Dsimulation.seed} and {@code -Dpartitions.seeds} choose other seeds.
  */
 @Tag("integration")
 class PartitionSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 500);
+    private static final long SEEDS = Long.getLong("partitions.seeds", 500);
     private static final long SEEDS_LONG = 100_000;
     private static final long SEEDS_PER_FAULT = 60;
 
