@@ -43,7 +43,12 @@ final class LeaderCalls {
 
     /** Calls {@code leader}; fails with a {@link TransportException}. */
     CompletableFuture<byte[]> call(long leader, int kind, byte[] request) {
-        CompletableFuture<byte[]> response = network.call(leader, group, kind, request, timeoutMillis);
+        return call(leader, kind, request, timeoutMillis);
+    }
+
+    /** As above, with a shorter time than the request timeout. */
+    CompletableFuture<byte[]> call(long leader, int kind, byte[] request, long millisMax) {
+        CompletableFuture<byte[]> response = network.call(leader, group, kind, request, millisMax);
         long number = calls.incrementAndGet();
         inFlight.put(number, new Pending(leader, response));
         response.whenComplete((bytes, failure) -> inFlight.remove(number));

@@ -245,7 +245,9 @@ final class Membership implements ClusterMembers {
             return CompletableFuture.failedFuture(new ReplicationException(Kind.NO_LEADER, "no leader is known"));
         }
         long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - loop.nanoTime()));
-        return network.call(leader, 0, PeerMessages.CHANGE_MEMBERS, request.encode(), millis)
+        return groupZero()
+                .leaderCalls()
+                .call(leader, PeerMessages.CHANGE_MEMBERS, request.encode(), millis)
                 .handle((response, failure) -> {
                     if (failure != null) {
                         boolean neverSent = ReplicationException.causeOf(failure) instanceof TransportException sending
@@ -414,10 +416,9 @@ final class Membership implements ClusterMembers {
         if (leader != 0 && informing.add(replica.group())) {
             byte[] members = new byte[decided.bytes()];
             decided.write(ByteBuffer.wrap(members));
-            long millis = options.settings().requestTimeoutMillis();
             CompletableFuture<?> informed = leader == self
                     ? follow(replica, decided)
-                    : network.call(leader, replica.group(), PeerMessages.FOLLOW_MEMBERS, members, millis);
+                    : replica.leaderCalls().call(leader, PeerMessages.FOLLOW_MEMBERS, members);
             informed.whenComplete((followed, failure) -> driver.execute(() -> informing.remove(replica.group())));
         }
         return true;

@@ -627,6 +627,10 @@ public final class RaftReplica implements Replica {
         return response;
     }
 
+    LeaderCalls leaderCalls() {
+        return leaderCalls;
+    }
+
     /** Answers requests that another node forwards: with all outcomes at once, when the last one is complete. */
     private CompletableFuture<byte[]> proposeForwarded(byte[] request) {
         if (!leader.isSelf()) {

@@ -191,20 +191,13 @@ class MembershipTest {
     @Test
     void aMemberThatStandsStillDoesNotCountForTheMajorityAfterARemoval() {
         try (TestCluster cluster = cluster()) {
-            CompletableFuture<Void> paused = new CompletableFuture<>();
-            CompletableFuture<Void> resumed = new CompletableFuture<>();
             long leader = cluster.membersByAddress().get(0);
             eventually(
                     "the leader to be in its place",
                     () -> cluster.get(leader).status().isLeader());
             long silent = leader % 3 + 1;
-            cluster.host(silent).loop().execute(() -> {
-                paused.complete(null);
-                resumed.join();
-            });
+            CompletableFuture<Void> resumed = pause(cluster, silent);
             try {
-                get(paused);
-
                 assertThatThrownBy(() -> change(cluster, leader, MemberRequest.remove(silent % 3 + 1)))
                         .satisfies(failed ->
                                 assertThat(ReplicationException.kindOf(failed)).isEqualTo(Kind.UNHEALTHY));
@@ -214,6 +207,36 @@ class MembershipTest {
                 resumed.complete(null);
             }
         }
+    }
+
+    @Test
+    void aChangeThatWasSentToALeaderThatStandsStillIsDecidedByTheNextOne() {
+        try (TestCluster cluster = cluster()) {
+            long leader = cluster.membersByAddress().get(0);
+            long asked = leader % 3 + 1;
+            eventually(
+                    "the leader to be known in its place",
+                    () -> cluster.get(asked).status().leaderId() == leader);
+            CompletableFuture<Void> resumed = pause(cluster, leader);
+            try {
+                assertThat(change(cluster, asked, MemberRequest.remove(leader)).list())
+                        .hasSize(2);
+            } finally {
+                resumed.complete(null);
+            }
+        }
+    }
+
+    /** Blocks the loop of a member until the result is completed. */
+    private static CompletableFuture<Void> pause(TestCluster cluster, long member) {
+        CompletableFuture<Void> paused = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        cluster.host(member).loop().execute(() -> {
+            paused.complete(null);
+            resumed.join();
+        });
+        get(paused);
+        return resumed;
     }
 
     @Test
