@@ -1,6 +1,5 @@
 package io.mandate.bench;
 
-import io.mandate.bench.harness.ClosedLoop;
 import io.mandate.bench.harness.Connections;
 import io.mandate.bench.harness.FirstWrite;
 import io.mandate.bench.harness.HotMethods;
@@ -14,6 +13,7 @@ import io.mandate.bench.measurement.ElectionsMeasurement;
 import io.mandate.bench.measurement.FailoverMeasurement;
 import io.mandate.bench.measurement.FanOutMeasurement;
 import io.mandate.bench.measurement.HandOverMeasurement;
+import io.mandate.bench.measurement.Heating;
 import io.mandate.bench.measurement.IdleMeasurement;
 import io.mandate.bench.measurement.LeaseMemoryMeasurement;
 import io.mandate.bench.measurement.LoopMeasurement;
@@ -44,9 +44,6 @@ final class ProductRun {
     private static final Duration START_DEADLINE = Duration.ofSeconds(60);
     private static final int NODES = 3;
     private static final double NANOS_PER_SECOND = 1e9;
-
-    /** Enough to keep all parts of a node busy. */
-    private static final int HEAT_OUTSTANDING = 64;
 
     /** One stream for every four renewals in flight. */
     private static final int MANY_STREAMS = 64;
@@ -163,12 +160,10 @@ final class ProductRun {
     private void heat(Target target, List<Measurement> measurements) throws InterruptedException {
         if (settings.heatMillis() > 0 && !measurements.isEmpty()) {
             progress.say(product.title() + ": heating");
-            try (Connections connections = target.connectLoops()) {
-                var unused = ClosedLoop.run(
-                        LoopMeasurement.casClients(connections, HEAT_OUTSTANDING),
-                        0,
-                        settings.heatMillis(),
-                        target.cpu());
+            if (measurements.stream().anyMatch(LoopMeasurement.class::isInstance)) {
+                Heating.fully(target);
+            } else {
+                Heating.briefly(target);
             }
         }
     }

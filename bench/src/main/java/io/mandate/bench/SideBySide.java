@@ -74,7 +74,8 @@ public final class SideBySide implements Callable<Integer> {
     @Option(
             names = "--heat",
             defaultValue = "20",
-            description = "Seconds of writes on each new cluster before its first row. Default: ${DEFAULT-VALUE}.")
+            description = "Seconds of writes on each new cluster before its first row; up to three times as many on a "
+                    + "slow machine. Default: ${DEFAULT-VALUE}.")
     private double heatSeconds;
 
     @Option(names = "--idle-seconds", defaultValue = "20", description = "Default: ${DEFAULT-VALUE}.")
