@@ -42,6 +42,7 @@ public final class SideBySide implements Callable<Integer> {
     private static final String RECORDING = "-XX:StartFlightRecording=settings=profile,filename=";
     private static final int EXIT_VOID = 1;
     private static final long COLD_MILLIS = 10_000;
+    private static final int PARTITION_MEMBERS = 10;
 
     @Option(
             names = "--rows",
@@ -204,6 +205,7 @@ public final class SideBySide implements Callable<Integer> {
                 watchers,
                 kills,
                 leases,
+                PARTITION_MEMBERS,
                 leaderOnly,
                 clientThreads,
                 groupCounts,
@@ -212,7 +214,7 @@ public final class SideBySide implements Callable<Integer> {
 
     private Settings smokeSettings() {
         return new Settings(
-                wanted(), 1, 300, 0, 100, 300, 300, 50, 1, 1_000, leaderOnly, clientThreads, List.of(4), profile);
+                wanted(), 1, 300, 0, 100, 300, 300, 50, 1, 1_000, 2, leaderOnly, clientThreads, List.of(4), profile);
     }
 
     private static long millis(double seconds) {

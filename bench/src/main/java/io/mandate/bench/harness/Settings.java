@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * @param fanoutWatchers watchers of one key
  * @param kills leaders killed in each round
  * @param leases leases whose memory is measured; the result is scaled to 100,000
+ * @param partitionMembers processes that share partitions, 200 each
  * @param leaderOnly whether all connections of the loops lead to the leader, instead of one to each node
  * @param clientThreads event loops of the client; on a small machine, a second one takes more from the servers than it
  *     adds
@@ -38,6 +39,7 @@ public record Settings(
         int fanoutWatchers,
         int kills,
         int leases,
+        int partitionMembers,
         boolean leaderOnly,
         int clientThreads,
         List<Integer> groupCounts,
@@ -60,6 +62,7 @@ public record Settings(
         requirePositive("fanoutWatchers", fanoutWatchers);
         requirePositive("kills", kills);
         requirePositive("leases", leases);
+        requirePositive("partitionMembers", partitionMembers);
         requirePositive("clientThreads", clientThreads);
     }
 
@@ -76,6 +79,7 @@ public record Settings(
                 fanoutWatchers,
                 kills,
                 leases,
+                partitionMembers,
                 leaderOnly,
                 clientThreads,
                 groupCounts,

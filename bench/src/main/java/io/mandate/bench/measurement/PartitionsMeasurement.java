@@ -28,8 +28,7 @@ import java.util.regex.Pattern;
  * process was killed; the partitions that move, and the requests to the store.
  */
 public final class PartitionsMeasurement implements Measurement {
-    private static final int PARTITIONS = 2_000;
-    private static final int MEMBERS = 10;
+    private static final int PARTITIONS_PER_MEMBER = 200;
     private static final Duration TTL = Duration.ofSeconds(2);
     private static final Duration OWNED_MAX = Duration.ofSeconds(90);
     private static final Duration POLL = Duration.ofMillis(20);
@@ -52,22 +51,23 @@ public final class PartitionsMeasurement implements Measurement {
     public void measure(Target target) throws Exception {
         String endpoints = String.join(",", target.cluster().endpoints());
         String workload = "bench/partitions";
+        int count = target.settings().partitionMembers();
         List<ServerProcess> members = new ArrayList<>();
         try (EtcdStore store = EtcdStore.connect(endpoints)) {
             PartitionAdmin control = PartitionedWorkload.admin(store, workload);
             double requestsBefore = requests(target);
             long begunNanos = System.nanoTime();
-            for (int i = 0; i < MEMBERS; i++) {
+            for (int i = 0; i < count; i++) {
                 String name = "member-" + i;
                 Path log = target.cluster().directory().resolve(name + ".log");
                 members.add(ServerProcess.start(
                         name,
-                        PartitionMemberProcess.command(endpoints, workload, PARTITIONS, name, TTL),
+                        PartitionMemberProcess.command(endpoints, workload, count * PARTITIONS_PER_MEMBER, name, TTL),
                         // The class path has paths relative to this directory.
                         Path.of("").toAbsolutePath(),
                         log));
             }
-            long ownedNanos = awaitOwned(members, PARTITIONS / MEMBERS);
+            long ownedNanos = awaitOwned(members, count * PARTITIONS_PER_MEMBER, PARTITIONS_PER_MEMBER);
             target.add(Metrics.PARTITIONS_OWNED, (ownedNanos - begunNanos) / NANOS_PER_SECOND);
             target.add(Metrics.PARTITIONS_OWNED_REQUESTS, requests(target) - requestsBefore);
             killOne(target, control, members);
@@ -79,17 +79,17 @@ public final class PartitionsMeasurement implements Measurement {
 
     private static void killOne(Target target, PartitionAdmin control, List<ServerProcess> members) throws Exception {
         WorkloadState before = control.state().get(OWNED_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        String name = "member-" + (MEMBERS - 1);
+        String name = "member-" + (members.size() - 1);
         double requestsBefore = requests(target);
         long killedNanos = System.nanoTime();
-        members.remove(MEMBERS - 1).close();
-        long ownedNanos = awaitOwned(members, PARTITIONS / MEMBERS + 1);
+        members.remove(members.size() - 1).close();
+        long ownedNanos = awaitOwned(members, before.partitions().size(), PARTITIONS_PER_MEMBER + 1);
         target.add(Metrics.PARTITIONS_AGAIN, (ownedNanos - killedNanos) / NANOS_PER_SECOND);
         target.add(Metrics.PARTITIONS_AGAIN_REQUESTS, requests(target) - requestsBefore);
         WorkloadState after = control.state().get(OWNED_MAX.toMillis(), TimeUnit.MILLISECONDS);
         long lost = count(before, Optional.of(name));
         long moved = 0;
-        for (int i = 0; i < PARTITIONS; i++) {
+        for (int i = 0; i < before.partitions().size(); i++) {
             moved += before.partitions().get(i).token()
                             == after.partitions().get(i).token()
                     ? 0
@@ -110,7 +110,7 @@ public final class PartitionsMeasurement implements Measurement {
      *
      * @return the time at which the last one was
      */
-    private static long awaitOwned(List<ServerProcess> members, int eachMin) {
+    private static long awaitOwned(List<ServerProcess> members, int partitions, int eachMin) {
         long deadlineNanos = System.nanoTime() + OWNED_MAX.toNanos();
         while (true) {
             long sum = 0;
@@ -123,11 +123,11 @@ public final class PartitionsMeasurement implements Measurement {
                 all &= owned >= eachMin;
                 lastNanos = Math.max(lastNanos, Long.parseLong(said[1]));
             }
-            if (sum == PARTITIONS && all) {
+            if (sum == partitions && all) {
                 return lastNanos;
             }
             if (System.nanoTime() > deadlineNanos) {
-                throw new IllegalStateException(sum + " of " + PARTITIONS + " partitions are owned after " + OWNED_MAX
+                throw new IllegalStateException(sum + " of " + partitions + " partitions are owned after " + OWNED_MAX
                         + ", at least " + eachMin + " should be by each:" + said(members));
             }
             Pause.of(POLL);
