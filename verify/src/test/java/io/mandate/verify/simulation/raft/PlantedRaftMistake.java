@@ -11,25 +11,32 @@ import net.bytebuddy.asm.Advice;
  * core detects itself.
  */
 enum PlantedRaftMistake {
-    VOTE_TOLD_BEFORE_IT_IS_DURABLE("RaftCore", "isBallotDurable", AlwaysTrue.class, "Election Safety|Assertion"),
-    ACKNOWLEDGED_BEFORE_FORCED("RaftLog", "durableIndex", LastIndex.class, "Leader Completeness"),
-    VOTE_FOR_A_SHORTER_LOG("Position", "isUpToDateWith", AlwaysTrue.class, "Leader Completeness"),
-    TWO_VOTES_IN_A_TERM("Ballot", "allows", AlwaysTrue.class, "Election Safety|Assertion"),
-    PREVIOUS_ENTRY_NOT_CHECKED("RaftLog", "matches", AlwaysTrue.class, "State Machine Safety|Log Matching"),
-    COMMITTED_ENTRIES_TRUNCATED("RaftLog", "conflicts", AlwaysTrue.class, "Assertion"),
+    VOTE_TOLD_BEFORE_IT_IS_DURABLE(2_603, "RaftCore", "isBallotDurable", AlwaysTrue.class, "Election Safety|Assertion"),
+    ACKNOWLEDGED_BEFORE_FORCED(128, "RaftLog", "durableIndex", LastIndex.class, "Leader Completeness"),
+    VOTE_FOR_A_SHORTER_LOG(1, "Position", "isUpToDateWith", AlwaysTrue.class, "Leader Completeness"),
+    TWO_VOTES_IN_A_TERM(141, "Ballot", "allows", AlwaysTrue.class, "Election Safety|Assertion"),
+    PREVIOUS_ENTRY_NOT_CHECKED(337, "RaftLog", "matches", AlwaysTrue.class, "State Machine Safety|Log Matching"),
+    COMMITTED_ENTRIES_TRUNCATED(1, "RaftLog", "conflicts", AlwaysTrue.class, "Assertion"),
     COMMITTED_BEYOND_THE_OWN_LOG(
-            "Message$AppendRequest", "committedInBoth", CommittedIndex.class, "State Machine Safety|Assertion"),
-    READ_WITHOUT_A_ROUND("ReadRounds", "isConfirmed", AlwaysTrue.class, "Linearizability|Proof of Leadership"),
-    READ_BEFORE_THE_FIRST_COMMIT("Leader", "knowsCommitted", AlwaysTrue.class, "Linearizability"),
-    LEARNER_COUNTED("Configuration", "electorate", Members.class, "Progress"),
-    TWO_MEMBERS_CHANGED_AT_ONCE("Configuration", "overlaps", AlwaysTrue.class, "Election Safety|Leader Completeness"),
+            2, "Message$AppendRequest", "committedInBoth", CommittedIndex.class, "State Machine Safety|Assertion"),
+    READ_WITHOUT_A_ROUND(666, "ReadRounds", "isConfirmed", AlwaysTrue.class, "Linearizability|Proof of Leadership"),
+    READ_BEFORE_THE_FIRST_COMMIT(1, "Leader", "knowsCommitted", AlwaysTrue.class, "Linearizability"),
+    LEARNER_COUNTED(5, "Configuration", "electorate", Members.class, "Progress"),
+    TWO_MEMBERS_CHANGED_AT_ONCE(
+            1_837, "Configuration", "overlaps", AlwaysTrue.class, "Election Safety|Leader Completeness"),
     CHANGE_DURING_ANOTHER(
-            "RaftLog", "isConfigurationCommitted", AlwaysTrue.class, "Election Safety|Leader Completeness"),
-    CHANGE_BEFORE_THE_FIRST_COMMIT("Leader", "mayChangeMembers", AlwaysTrue.class, "Leader Completeness"),
-    TRANSFER_TO_ONE_THAT_LAGS("Leader", "hasWholeLog", AlwaysTrue.class, "Leadership Transfer"),
+            1_002, "RaftLog", "isConfigurationCommitted", AlwaysTrue.class, "Election Safety|Leader Completeness"),
+    CHANGE_BEFORE_THE_FIRST_COMMIT(367, "Leader", "mayChangeMembers", AlwaysTrue.class, "Leader Completeness"),
+    TRANSFER_TO_ONE_THAT_LAGS(3, "Leader", "hasWholeLog", AlwaysTrue.class, "Leadership Transfer"),
 
     /** Rare: it takes the events of the thesis' figure 3.7. */
-    OLDER_TERM_COMMITTED_BY_COUNTING("Leader", "isOfThisTerm", AlwaysTrue.class, "Leader Completeness");
+    OLDER_TERM_COMMITTED_BY_COUNTING(306, "Leader", "isOfThisTerm", AlwaysTrue.class, "Leader Completeness");
+
+    /**
+     * The first seed that convicted the mistake when the seeds were last searched from 1. It is tried first, because
+     * the search takes minutes.
+     */
+    final long knownSeed;
 
     /** The guarantees that may be the first to break, as a regular expression. */
     final String violated;
@@ -38,7 +45,8 @@ enum PlantedRaftMistake {
     private final String method;
     private final Class<?> advice;
 
-    PlantedRaftMistake(String type, String method, Class<?> advice, String violated) {
+    PlantedRaftMistake(long knownSeed, String type, String method, Class<?> advice, String violated) {
+        this.knownSeed = knownSeed;
         this.type = "io.mandate.raft." + type;
         this.method = method;
         this.advice = advice;

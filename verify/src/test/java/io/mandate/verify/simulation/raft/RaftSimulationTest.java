@@ -48,8 +48,20 @@ class RaftSimulationTest {
     @ParameterizedTest
     @EnumSource
     void eachMistakeBreaksItsGuarantee(PlantedRaftMistake mistake) {
-
         MutatedSimulation simulation = mistake.simulation();
+        if (!simulation.run(mistake.knownSeed).orElse("").matches(mistake.violated)) {
+            search(mistake, simulation);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void eachMistakeIsFoundFromTheFirstSeed(PlantedRaftMistake mistake) {
+        search(mistake, mistake.simulation());
+    }
+
+    private static void search(PlantedRaftMistake mistake, MutatedSimulation simulation) {
         String broken = "";
         long seed = 0;
         while (!broken.matches(mistake.violated)) {

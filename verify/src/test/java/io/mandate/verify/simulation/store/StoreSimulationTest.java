@@ -8,6 +8,7 @@ import io.mandate.raft.RaftOptions;
 import io.mandate.verify.simulation.MutatedSimulation;
 import io.mandate.verify.simulation.store.StoreSimulation.Result;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import net.bytebuddy.asm.Advice;
 import org.junit.jupiter.api.AfterAll;
@@ -18,11 +19,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-/** The invariants of the store over many seeds. A failure names the command that replays its seed. */
+/**
+ * The invariants of the store over many seeds. A failure names the command that replays its seed;
+ * {@code -Dsimulation.seed} and {@code -Dstore.seeds} choose other seeds.
+ */
 @Tag("integration")
 class StoreSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 20_000);
+    private static final long SEEDS = Long.getLong("store.seeds", 20_000);
+    private static final long SEEDS_PER_LINE = 10_000;
     private static final long SEEDS_PER_MISTAKE = 2_000;
     private static final long SEEDS_WITH_LITTLE_MEMORY = 500;
 
@@ -42,15 +47,26 @@ class StoreSimulationTest {
 
     @Test
     void invariantsHold() {
+        AtomicLong done = new AtomicLong();
         Result all = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
                 .parallel()
-                .mapToObj(StoreSimulationTest::run)
+                .mapToObj(seed -> {
+                    Result result = run(seed);
+                    sayProgress(done.incrementAndGet());
+                    return result;
+                })
                 .reduce(new Result(null, 0, 0, 0, 0), StoreSimulationTest::sum);
         System.out.printf("%,d seeds: %s%n", SEEDS, all);
         assertThat(all.acknowledged()).as("acknowledged writes").isGreaterThan(50 * SEEDS);
         assertThat(all.terms()).as("terms").isGreaterThan(2 * SEEDS);
         assertThat(all.leases()).as("leases that ended").isGreaterThan(SEEDS);
         assertThat(all.snapshots()).as("snapshots of leaders").isGreaterThan(SEEDS / 100);
+    }
+
+    private static void sayProgress(long done) {
+        if (done % SEEDS_PER_LINE == 0) {
+            System.out.printf("%,d of %,d seeds%n", done, SEEDS);
+        }
     }
 
     private static Result run(long seed) {
