@@ -88,6 +88,9 @@ abstract class PartitionConformance extends BatchConformance {
                 .containsExactlyElementsOf(
                         IntStream.range(0, PARTITIONS).boxed().toList());
         stays.owned().forEach((partition, token) -> {
+            eventually(
+                    "the work on partition " + partition + " has begun",
+                    () -> tokensOf(partition).contains(token));
             List<Long> all = List.copyOf(tokensOf(partition));
             assertThat(all).as("tokens of partition %d", partition).doesNotHaveDuplicates();
             assertThat(token).as("the last of the tokens %s", all).isEqualTo(Collections.max(all));
