@@ -294,10 +294,10 @@ public final class StoreSimulation {
         Set<Long> applied = new HashSet<>();
         for (Machine machine : members()) {
             NodeProcess process = machine.process();
-            applied.add(
-                    process == null
-                            ? -1
-                            : process.group(group).replica().status().appliedIndex());
+            if (process == null) {
+                return false;
+            }
+            applied.add(process.group(group).replica().status().appliedIndex());
         }
         return applied.size() == 1
                 && holders.get(group).haveEnded()

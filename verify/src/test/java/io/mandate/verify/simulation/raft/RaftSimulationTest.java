@@ -35,7 +35,7 @@ class RaftSimulationTest {
         long[] totals = LongStream.range(first, first + seeds)
                 .parallel()
                 .mapToObj(seed -> {
-                    RaftSimulation.Result result = new RaftSimulation(seed).run();
+                    RaftSimulation.Result result = run(seed);
                     assertThat(result.violation()).as("./dev seed raft " + seed).isNull();
                     return new long[] {result.changes(), result.terms()};
                 })
@@ -43,6 +43,14 @@ class RaftSimulationTest {
         System.out.printf("%,d seeds: %,d changes, %,d terms%n", seeds, totals[0], totals[1]);
         assertThat(totals[0]).as("changes").isGreaterThan(100 * seeds);
         assertThat(totals[1]).as("terms").isGreaterThan(2 * seeds);
+    }
+
+    private static RaftSimulation.Result run(long seed) {
+        try {
+            return new RaftSimulation(seed).run();
+        } catch (RuntimeException | Error failure) {
+            throw new AssertionError("./dev seed raft " + seed, failure);
+        }
     }
 
     @ParameterizedTest

@@ -70,7 +70,12 @@ class StoreSimulationTest {
     }
 
     private static Result run(long seed) {
-        Result result = new StoreSimulation(seed).run();
+        Result result;
+        try {
+            result = new StoreSimulation(seed).run();
+        } catch (RuntimeException | Error failure) {
+            throw new AssertionError("./dev seed store " + seed, failure);
+        }
         assertThat(result.violation()).as("./dev seed store " + seed).isNull();
         return result;
     }
