@@ -23,6 +23,9 @@ class BusyMachineTest {
     private static final int CLIENTS = 64;
     private static final int CLIENTS_OF_KILLS = 4;
 
+    /** The history of ten minutes of full load would exceed the space quota. */
+    private static final String COMPACTION = "--auto-compaction-retention=2m";
+
     @TempDir
     private Path directory;
 
@@ -30,8 +33,8 @@ class BusyMachineTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void noLeaderIsLostUnderFullLoadBesideBusyLoops() {
         int seconds = Integer.getInteger("busy.seconds", 600);
-        try (ProcessCluster cluster =
-                ProcessCluster.of(TestedServer.mandate(), 3, directory).start()) {
+        try (ProcessCluster cluster = ProcessCluster.of(TestedServer.mandate(), 3, directory, COMPACTION)
+                .start()) {
             BusyMachineRun.Report report =
                     BusyMachineRun.load(cluster, CLIENTS, BUSY_LOOPS, Duration.ofSeconds(seconds));
             System.out.println(seconds + " s beside " + BUSY_LOOPS + " busy loops: " + report);
