@@ -102,6 +102,7 @@ public record Settings(
         facts.put("fanoutWatchers", Integer.toString(fanoutWatchers));
         facts.put("killsPerRound", Integer.toString(kills));
         facts.put("leases", Integer.toString(leases));
+        facts.put("partitionMembers", Integer.toString(partitionMembers));
         facts.put("connections", leaderOnly ? "3 to the leader" : "1 to each node");
         facts.put("clientThreads", Integer.toString(clientThreads));
         facts.put("groupCounts", groupCounts.toString());

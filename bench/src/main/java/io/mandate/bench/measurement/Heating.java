@@ -12,8 +12,8 @@ import java.util.List;
  */
 public final class Heating {
     /**
-     * After so many writes, the compilers of three nodes use less than a twentieth of a processor. A fast machine does
-     * them in 20 s, a slow one needs a minute.
+     * After so many writes, the compilers of three nodes use less than a twentieth of a processor. Two slow processors
+     * need 40 to 50 s for them.
      */
     private static final long WRITES = 600_000;
 
@@ -30,7 +30,7 @@ public final class Heating {
         heat(target, 0);
     }
 
-    /** Heats for the time of the settings, and longer if the machine is slow. */
+    /** Heats for the time of the settings, and then until 600,000 writes are done, at most three times as long. */
     public static void fully(Target target) throws InterruptedException {
         heat(target, WRITES);
     }

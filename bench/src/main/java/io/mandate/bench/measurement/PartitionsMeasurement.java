@@ -24,8 +24,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Two thousand partitions on ten processes: the time until all are owned, and until all are owned again after one
- * process was killed; the partitions that move, and the requests to the store.
+ * Processes with 200 partitions each: the time until all are owned, and until all are owned again after one process was
+ * killed; the partitions that move, and the requests to the store.
  */
 public final class PartitionsMeasurement implements Measurement {
     private static final int PARTITIONS_PER_MEMBER = 200;

@@ -627,6 +627,7 @@ public final class RaftReplica implements Replica {
         return response;
     }
 
+    /** For calls that must fail soon if the leader is replaced. Thread-safe. */
     LeaderCalls leaderCalls() {
         return leaderCalls;
     }
