@@ -53,7 +53,7 @@ public final class DistributedLock implements AutoCloseable {
      *
      * @return close it to unlock
      * @throws InterruptedException if the calling thread was interrupted; it has not acquired the lock
-     * @throws CandidateClosedException if this object was closed while the call waited
+     * @throws CandidateClosedException if this object or its store was closed while the call waited
      * @throws TermEndedException if this lock is reentrant, and the thread has lost it and not closed all handles
      * @throws IllegalStateException if this object is closed
      */
@@ -108,7 +108,9 @@ public final class DistributedLock implements AutoCloseable {
         } catch (ExecutionException | CancellationException left) {
             if (waits || driver.isClosed()) {
                 throw new CandidateClosedException(
-                        "lock " + driver.name() + " was closed while a thread waited for it: make another one", left);
+                        "lock " + driver.name()
+                                + " or its store was closed while a thread waited for it: make another one",
+                        left);
             }
             return Optional.empty();
         }
@@ -129,7 +131,7 @@ public final class DistributedLock implements AutoCloseable {
     /**
      * As {@link #acquire}, without waiting. Cancelling the future gives up, as does anything else that completes it,
      * such as {@code orTimeout}. A lock that was acquired by then, and whose handle was not taken out of the future, is
-     * unlocked. Fails with a {@link CancellationException} if this object is closed meanwhile.
+     * unlocked. Fails with a {@link CancellationException} if this object or its store is closed meanwhile.
      *
      * @throws IllegalStateException if this object is closed
      */

@@ -59,7 +59,8 @@ public final class Election implements AutoCloseable {
      *
      * @throws InterruptedException if the calling thread was interrupted: the work has been interrupted too, and has
      *     returned
-     * @throws CandidateClosedException if the candidate resigned or was closed before the work was done
+     * @throws CandidateClosedException if the candidate resigned, or it or its store was closed, before the work was
+     *     done
      * @throws WorkFailedException if the work failed within its term; the cause is the exception of the work
      * @throws IllegalStateException if this candidate campaigns already, or is closed
      */
@@ -74,7 +75,7 @@ public final class Election implements AutoCloseable {
         } catch (CancellationException left) {
             throw new CandidateClosedException(
                     "candidate " + candidate() + " left election " + name()
-                            + " before its work was done: it resigned or was closed",
+                            + " before its work was done: it resigned, or it or its store was closed",
                     left);
         } catch (ExecutionException failed) {
             throw new WorkFailedException(name(), Objects.requireNonNull(failed.getCause()));
@@ -88,8 +89,8 @@ public final class Election implements AutoCloseable {
 
     /**
      * As {@link #whileLeading}, without waiting: the future completes when the election has been released. It fails
-     * with the exception of the work, or with a {@link CancellationException} if the candidate resigned or was closed
-     * before the work was done. Cancelling it interrupts the work.
+     * with the exception of the work, or with a {@link CancellationException} if the candidate resigned, or it or its
+     * store was closed, before the work was done. Cancelling it interrupts the work.
      */
     public <T extends @Nullable Object> CompletableFuture<T> whileLeadingAsync(TermWork<T> work) {
         return driver.work(Objects.requireNonNull(work, "work")).result();
@@ -116,7 +117,8 @@ public final class Election implements AutoCloseable {
      * It does not end when {@code get} with a timeout gives up: cancel the future, resign or close then. If the term
      * begins at that moment, and its {@link Leadership} was not taken out of the future, the term is released.
      *
-     * @return fails with a {@link CancellationException} if the candidate resigned or was closed before it led
+     * @return fails with a {@link CancellationException} if the candidate resigned, or it or its store was closed,
+     *     before it led
      * @throws IllegalStateException if this candidate campaigns already, or if it or its store is closed
      */
     public CompletableFuture<Leadership> lead() {

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +49,31 @@ class ClosedElectionTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> watching.observe(seen::add))
                 .withMessageContaining("is closed: join again");
+    }
+
+    @Test
+    void allWaitingEndsWhenTheStoreIsClosed() {
+        Leadership other = candidates.soon(candidates.join("two").lead());
+        List<LeaseStore> connections = new ArrayList<>();
+        Supplier<ElectionBuilder> described = () -> candidates.describe("waiter" + connections.size(), connection -> {
+            connections.add(connection);
+            return connection;
+        });
+        DistributedLock lock = described.get().lock();
+        List<CompletableFuture<?>> waiting = List.of(
+                candidates.join(described.get()).lead(),
+                candidates.join(described.get()).runWhileLeadingAsync(term -> {}),
+                lock.acquireAsync());
+        candidates.time.runFor(Duration.ofSeconds(10));
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+
+        connections.forEach(LeaseStore::close);
+        for (CompletableFuture<?> future : waiting) {
+            candidates.await(future, Duration.ofSeconds(10));
+            assertThat(future).isCancelled();
+        }
+        candidates.soon(lock.closeAsync());
+        other.release();
     }
 
     @Test

@@ -170,7 +170,7 @@ class LockWaitTest {
                 lock.close();
                 assertThatThrownBy(waiting::get)
                         .hasCauseInstanceOf(CandidateClosedException.class)
-                        .hasMessageContaining("lock door was closed while a thread waited for it");
+                        .hasMessageContaining("lock door or its store was closed while a thread waited for it");
                 assertThat(queue()).hasSize(1);
                 lock = of(store);
             }

@@ -43,6 +43,7 @@ final class Candidate {
     private final TermListener listener;
     private final TermReports reports;
     private final WorkThreads threads;
+    private final boolean ofWorkload;
     private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
     private @Nullable HeldLease lease;
     private @Nullable HeldTerm term;
@@ -72,6 +73,7 @@ final class Candidate {
         this.listener = settings.listener();
         this.reports = new TermReports(settings, loop.scheduler());
         this.threads = new WorkThreads("election " + options.name());
+        this.ofWorkload = settings.runtime().workload() != null;
     }
 
     UserCodeExecutor workers() {
@@ -165,6 +167,14 @@ final class Candidate {
     void leaseEnded(TermEnd why) {
         lease = null;
         on(new CandidacyEvent.LeaseEnded(why));
+    }
+
+    /** There will be no further lease, so the campaign ends. That of a partition ends with its workload. */
+    void storeClosed() {
+        Campaign futile = campaign.get();
+        if (futile != null && !ofWorkload) {
+            abandon(futile);
+        }
     }
 
     void endangered(Duration remaining) {

@@ -62,8 +62,9 @@ public final class LockDriver<H> {
         return anchor.options().name();
     }
 
+    /** Whether the lock object or its store is closed. */
     public boolean isClosed() {
-        return anchor.isClosed();
+        return anchor.isClosed() || anchor.loop().isStoreClosed();
     }
 
     /**

@@ -278,6 +278,9 @@ final class StoreLoop {
                         store.guarantees().store());
             }
             storeAnswers = false;
+            if (lease == null) {
+                everyCandidate().forEach(Candidate::storeClosed);
+            }
         } else if (!(cause instanceof StoreException)) {
             LOG.error("store-adapter-failed store=\"{}\"", store.guarantees().store(), cause);
         } else if (storeAnswers) {

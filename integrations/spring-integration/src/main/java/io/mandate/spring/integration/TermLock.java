@@ -1,5 +1,6 @@
 package io.mandate.spring.integration;
 
+import io.mandate.election.CandidateClosedException;
 import io.mandate.election.DistributedLock;
 import io.mandate.election.LockHandle;
 import io.mandate.election.Term;
@@ -47,12 +48,18 @@ public final class TermLock implements Lock {
         return holding().handle.term();
     }
 
-    /** Waits also while the store does not answer. */
+    /**
+     * Waits also while the store does not answer.
+     *
+     * @throws CannotAcquireLockException if the store is closed meanwhile
+     */
     @Override
     public void lock() {
         if (!reenter()) {
             try (DistributedLock lock = locks.get()) {
                 hold(lock.acquireAsync().join());
+            } catch (CancellationException closed) {
+                throw storeClosed(closed);
             }
         }
     }
@@ -93,7 +100,8 @@ public final class TermLock implements Lock {
      * The time includes the store's answers. With less than a second it begins as {@link #tryLock()}, so it gets a free
      * lock.
      *
-     * @throws CannotAcquireLockException if the store does not answer that first attempt within 10 s
+     * @throws CannotAcquireLockException if the store does not answer that first attempt within 10 s, or is closed
+     *     meanwhile
      */
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
@@ -111,6 +119,8 @@ public final class TermLock implements Lock {
             Optional<LockHandle> handle = lock.tryAcquire(Duration.ofNanos(unit.toNanos(time)));
             handle.ifPresent(this::hold);
             return handle.isPresent();
+        } catch (CandidateClosedException closed) {
+            throw storeClosed(closed);
         } finally {
             lock.closeAsync();
         }
@@ -142,6 +152,10 @@ public final class TermLock implements Lock {
     @Override
     public Condition newCondition() {
         throw new UnsupportedOperationException("a lock in a store has no conditions");
+    }
+
+    private CannotAcquireLockException storeClosed(RuntimeException cause) {
+        return new CannotAcquireLockException("lock " + name + ": its store was closed while a thread waited", cause);
     }
 
     private boolean reenter() {

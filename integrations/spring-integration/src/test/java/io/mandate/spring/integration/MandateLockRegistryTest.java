@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.dao.CannotAcquireLockException;
 
 @Timeout(60)
 @ExtendWith(ElectionExtension.class)
@@ -64,6 +65,24 @@ class MandateLockRegistryTest {
             assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
             lock.lock();
             lock.unlock();
+        }
+    }
+
+    @Test
+    void aThreadThatWaitsIsWokenWhenItsStoreIsClosed(MandateStore store) throws Exception {
+        LeaseStore closing = store.connect();
+        try (MandateLockRegistry holder = on(store.connect(), 30);
+                MandateLockRegistry waiter = on(closing, 1);
+                Election queue = Election.on(store.connect()).name("orders/a").join()) {
+            holder.obtain("a").lock();
+            CompletableFuture<Void> waiting = CompletableFuture.runAsync(waiter.obtain("a")::lock);
+            while (queue.candidates().get().size() < 2) {
+                assertThat(waiting).isNotDone();
+            }
+            closing.close();
+
+            assertThatThrownBy(waiting::get).cause().isInstanceOf(CannotAcquireLockException.class);
+            holder.obtain("a").unlock();
         }
     }
 
