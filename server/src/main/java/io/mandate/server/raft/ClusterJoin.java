@@ -29,6 +29,7 @@ final class ClusterJoin {
     /** Long enough for an election, and for the other members to restart. */
     private static final long MILLIS_MAX = 60_000;
 
+    private static final long WARNING_MILLIS = 5_000;
     private static final long RESPONSE_MILLIS_MAX = 10_000;
     private static final long PAUSE_MILLIS = 200;
 
@@ -86,7 +87,10 @@ final class ClusterJoin {
                     options.listenAddress().getHostString(),
                     options.listenAddress().getPort()));
             String ownUrl = options.peerUrl(options.ownAddress());
-            LOG.info("joining peer-url={} members={}", ownUrl, others);
+            LOG.info(
+                    "joining peer-url={} members={}",
+                    ownUrl,
+                    others.stream().map(options::peerUrl).toList());
             byte[] request = new Request(options.settings().groups(), MemberRequest.join(ownUrl, disk)).encode();
             return ask(loops, others, options, request);
         } catch (IOException failed) {
@@ -100,6 +104,8 @@ final class ClusterJoin {
     private static MemberResponse ask(
             EventLoopGroup loops, List<InetSocketAddress> others, ReplicaOptions options, byte[] request) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MILLIS_MAX);
+        long warningNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WARNING_MILLIS);
+        boolean warned = false;
         String reason = "";
         do {
             for (InetSocketAddress other : others) {
@@ -111,10 +117,14 @@ final class ClusterJoin {
                     if (refused.kind() == Kind.MEMBER_NOT_FOUND || refused.kind() == Kind.PEER_URL_EXISTS) {
                         throw new IdentityException("the cluster rejects this node: " + refused.getMessage());
                     }
-                    reason = other + ": " + refused.getMessage();
+                    reason = options.peerUrl(other) + ": " + refused.getMessage();
                 } catch (CompletionException unreachable) {
-                    reason = other + ": " + unreachable.getCause();
+                    reason = options.peerUrl(other) + ": " + unreachable.getCause();
                 }
+            }
+            if (!warned && System.nanoTime() - warningNanos >= 0) {
+                warned = true;
+                LOG.warn("join-waits cause=\"{}\" remedy=\"start a majority of the other members\"", reason);
             }
             pause();
         } while (System.nanoTime() - deadlineNanos < 0);

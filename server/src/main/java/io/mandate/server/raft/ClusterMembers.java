@@ -15,4 +15,13 @@ public interface ClusterMembers {
      * follow by themselves. Fails with a {@link ReplicationException}, within the request timeout.
      */
     CompletableFuture<Members> change(MemberRequest request);
+
+    /**
+     * Waits until a removal or promotion that was decided is committed in every group. Before that, a group counts its
+     * majority by the voters that it had, and may lose it if one of those stops.
+     *
+     * @param decided the result of the {@link #change}, and of this
+     * @return fails with a {@link ReplicationException} after the request timeout; the groups still follow then
+     */
+    CompletableFuture<Members> inForce(long member, Members decided);
 }

@@ -51,6 +51,13 @@ final class GroupMembers {
         return next;
     }
 
+    /** Whether a member votes in the group, or does not, as was decided by {@code decided} or later. */
+    static boolean hasFollowed(Configuration present, long member, Members decided) {
+        Members members = Members.of(present);
+        boolean shallVote = members.find(member).filter(ClusterMember::voter).isPresent();
+        return members.version() >= decided.version() && present.isVoter(member) == shallVote;
+    }
+
     /** Whether the group has all members, each as it was decided. */
     static boolean isDone(Configuration present, Members members) {
         return Members.of(present).version() == members.version()

@@ -78,8 +78,12 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
 
     Optional<ClusterMember> at(String peerUrl) {
         return list.stream()
-                .filter(member -> withoutScheme(member.peerUrl()).equalsIgnoreCase(withoutScheme(peerUrl)))
+                .filter(member -> isSameUrl(member.peerUrl(), peerUrl))
                 .findFirst();
+    }
+
+    static boolean isSameUrl(String one, String other) {
+        return withoutScheme(one).equalsIgnoreCase(withoutScheme(other));
     }
 
     private static String withoutScheme(String url) {

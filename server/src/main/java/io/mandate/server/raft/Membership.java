@@ -50,6 +50,7 @@ final class Membership implements ClusterMembers {
     private final PeerNetwork network;
     private final NodeLoop loop;
     private final long self;
+    private final CompletableFuture<String> removal = new CompletableFuture<>();
 
     /** The latest URLs that members have given themselves, by id; newer than the decided ones after a move. */
     private final Map<Long, String> reported = new ConcurrentHashMap<>();
@@ -72,6 +73,7 @@ final class Membership implements ClusterMembers {
 
     private final Set<Integer> informing = new HashSet<>();
     private boolean scheduled;
+    private String checkedUrl = "";
 
     Membership(RaftDriver driver) {
         this.driver = driver;
@@ -239,6 +241,41 @@ final class Membership implements ClusterMembers {
         });
     }
 
+    @Override
+    public CompletableFuture<Members> inForce(long member, Members decided) {
+        CompletableFuture<Members> done = new CompletableFuture<>();
+        if (member == self && !decided.contains(self)) {
+            // The leaders stop sending to this node, which hears of the end only when it is refused.
+            removal.thenRun(() -> done.complete(decided));
+        }
+        awaitGroups(member, decided, deadlineNanos(), done);
+        return done;
+    }
+
+    private void awaitGroups(long member, Members decided, long deadlineNanos, CompletableFuture<Members> done) {
+        List<Integer> behind = driver.replicas().stream()
+                .filter(replica -> !GroupMembers.hasFollowed(replica.appliedConfiguration(), member, decided))
+                .map(RaftReplica::group)
+                .toList();
+        if (behind.isEmpty() || done.isDone()) {
+            done.complete(decided);
+        } else if (loop.nanoTime() - deadlineNanos < 0) {
+            later(() -> awaitGroups(member, decided, deadlineNanos, done));
+        } else {
+            LOG.warn(
+                    "members-not-in-force member={} groups={} remedy=\"keep all nodes running, also a removed one\"",
+                    Long.toHexString(member),
+                    behind);
+            done.completeExceptionally(
+                    new ReplicationException(Kind.TIMED_OUT, "groups " + behind + " have not followed in time"));
+        }
+    }
+
+    /** Completes with the reason when another node says that no group has this one any more. */
+    CompletableFuture<String> removal() {
+        return removal;
+    }
+
     private CompletableFuture<Members> askLeader(MemberRequest request, long deadlineNanos) {
         long leader = groupZero().status().leaderId();
         if (leader == 0) {
@@ -389,6 +426,9 @@ final class Membership implements ClusterMembers {
     void tick() {
         started = true;
         connect();
+        if (known.isComplete() && groupZero().status().hasLeader()) {
+            members().find(self).map(ClusterMember::peerUrl).ifPresent(this::warnIfElsewhere);
+        }
         boolean active = false;
         for (RaftReplica replica : driver.replicas()) {
             if (groupZero().leads()) {
@@ -405,6 +445,18 @@ final class Membership implements ClusterMembers {
                 tick();
             });
         }
+    }
+
+    /** Connections that exist are kept, so a wrong URL would only show after a restart. */
+    private void warnIfElsewhere(String decidedUrl) {
+        String ownUrl = options.peerUrl(options.ownAddress());
+        if (!decidedUrl.equals(checkedUrl) && !Members.isSameUrl(decidedUrl, ownUrl)) {
+            LOG.warn(
+                    "peer-url-differs decided={} own={} remedy=\"restart this node there, or 'member update' it\"",
+                    decidedUrl,
+                    ownUrl);
+        }
+        checkedUrl = decidedUrl;
     }
 
     /** Tells the leader of another group which members were decided; returns whether that is necessary. */

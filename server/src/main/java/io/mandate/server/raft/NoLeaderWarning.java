@@ -76,6 +76,9 @@ final class NoLeaderWarning {
     }
 
     private String reason() {
+        if (members.getAsInt() == 0) {
+            return "no leader has added this node to the group yet: check the logs of the other members";
+        }
         int majority = members.getAsInt() / 2 + 1;
         return connected.getAsInt() < majority
                 ? "a majority is " + majority + " members: start the others, or repair the network between them;"

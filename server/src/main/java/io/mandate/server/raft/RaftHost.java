@@ -60,7 +60,6 @@ public final class RaftHost implements AutoCloseable {
 
     private final ThreadPoolExecutor reporter = WorkerPools.bounded("reports", 1, REPORTS_WAITING_MAX);
     private final RaftDriver driver;
-    private final CompletableFuture<String> removal = new CompletableFuture<>();
     private @Nullable SegmentLog log;
     private boolean started;
     private boolean stopped;
@@ -127,7 +126,7 @@ public final class RaftHost implements AutoCloseable {
 
     /** Completes with the reason if the cluster has removed this node, which must then be stopped. */
     public CompletableFuture<String> removal() {
-        return removal;
+        return membership().removal();
     }
 
     /** The members of the cluster, and their changes. */
@@ -226,7 +225,7 @@ public final class RaftHost implements AutoCloseable {
 
             @Override
             public void removed(String reason) {
-                removal.complete(reason);
+                removal().complete(reason);
             }
         });
         driver.execute(() -> {

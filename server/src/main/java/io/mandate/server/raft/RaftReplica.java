@@ -104,7 +104,7 @@ public final class RaftReplica implements Replica {
         this.noLeaderWarning = new NoLeaderWarning(
                 group,
                 leader,
-                () -> members().voters().size(),
+                () -> configuration().voters().size(),
                 this::connectedVoters,
                 settings.electionTimeoutMillis());
         this.queue = new ProposalQueue(settings, loop::nanoTime);
@@ -525,8 +525,8 @@ public final class RaftReplica implements Replica {
 
     /** The voters that are connected, including this member. */
     private int connectedVoters() {
-        return (int) members().voters().stream()
-                .filter(voter -> voter.id() == self || network.isConnected(voter.id()))
+        return (int) configuration().voters().stream()
+                .filter(voter -> voter == self || network.isConnected(voter))
                 .count();
     }
 

@@ -36,6 +36,11 @@ final class MemoryMembers implements ClusterMembers {
     }
 
     @Override
+    public CompletableFuture<Members> inForce(long member, Members decided) {
+        return CompletableFuture.completedFuture(decided);
+    }
+
+    @Override
     public String peerScheme() {
         return "http";
     }

@@ -53,6 +53,21 @@ class GroupMembersTest {
     }
 
     @Test
+    void aGroupHasFollowedWhenItCountsTheMemberAsWasDecided() {
+        Members three = members(2, 1, 2, 3);
+        assertThat(GroupMembers.hasFollowed(configuration(three, List.of(1L, 2L, 3L, 4L)), 4, three))
+                .isFalse();
+        assertThat(GroupMembers.hasFollowed(configuration(three, List.of(1L, 2L, 3L)), 4, three))
+                .isTrue();
+        assertThat(GroupMembers.hasFollowed(configuration(three, List.of(1L, 2L), 3L), 3, three))
+                .isFalse();
+        assertThat(GroupMembers.hasFollowed(configuration(three, List.of(1L, 2L, 3L)), 3, three))
+                .isTrue();
+        Configuration earlier = configuration(members(1, 1, 2, -3), List.of(1L, 2L), 3L);
+        assertThat(GroupMembers.hasFollowed(earlier, 3, three)).isFalse();
+    }
+
+    @Test
     void theLeaderRemovesItselfLast() {
         Members two = members(2, 3, 4);
         Configuration first = step(configuration(two, List.of(1L, 2L, 3L, 4L)), two);

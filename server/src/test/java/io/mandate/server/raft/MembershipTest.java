@@ -10,6 +10,7 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
 import io.mandate.server.FreePorts;
+import io.mandate.server.LoggedLines;
 import io.mandate.server.raft.ReplicationException.Kind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,6 +150,34 @@ class MembershipTest {
             cluster.stop(moved == 1 ? 2 : 1);
             cluster.put(0, "a", "1");
             assertThat(readWhileLeadersMove(cluster.get(moved), "a")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void aNodeWarnsThatItIsNotAtTheUrlThatWasDecided() {
+        try (LoggedLines logged = LoggedLines.of(Membership.class);
+                TestCluster cluster = cluster()) {
+            String url = cluster.prepare(4);
+            change(cluster, 1, MemberRequest.update(2, url));
+            logged.await("WARN peer-url-differs decided=" + url, 1);
+            assertThat(logged.all()).filteredOn(line -> line.startsWith("WARN")).hasSize(1);
+        }
+    }
+
+    /** Its applied members are those of its last snapshot then. */
+    @Test
+    void aRestartedNodeWithoutALeaderCountsTheVotersOfItsLog() {
+        try (LoggedLines logged = LoggedLines.of(NoLeaderWarning.class);
+                TestCluster cluster = cluster()) {
+            get(cluster.host(1).members().inForce(3, change(cluster, 1, MemberRequest.remove(3))));
+            List.of(1L, 2L, 3L).forEach(cluster::stop);
+            RaftHost alone = cluster.start(1, false);
+            alone.loop().execute(() -> {
+                RaftReplica replica = alone.replicas().get(0);
+                replica.warnIfLeaderless(System.nanoTime());
+                replica.warnIfLeaderless(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
+            });
+            assertThat(logged.await("WARN no-leader group=0", 1).get(0)).contains(" connected=1/2 ");
         }
     }
 

@@ -55,6 +55,31 @@ class MembersTest {
         run(2, List.of(), this::growAndReplace);
     }
 
+    /** The first node is asked to remove itself. With the second one, a majority of the former voters is gone. */
+    @Test
+    @Timeout(300)
+    void aRemovedMemberMayBeKilledAsSoonAsTheRemovalIsAnswered() {
+        int groups = 16;
+        try (ProcessCluster cluster = ProcessCluster.of(
+                        TestedServer.mandate(), FIRST_NODES, directory, "--groups", Integer.toString(groups))
+                .start()) {
+            removeAndKill(cluster, 0, 0);
+            removeAndKill(cluster, 2, 1);
+            for (int group = 0; group < groups; group++) {
+                assertThat(cluster.awaitLeader(group)).isEqualTo(2);
+            }
+        }
+    }
+
+    private static void removeAndKill(ProcessCluster cluster, int asked, int removed) {
+        ClusterGrpc.newBlockingStub(cluster.node(asked).channel())
+                .withDeadlineAfter(REQUEST_SECONDS_MAX, TimeUnit.SECONDS)
+                .memberRemove(MemberRemoveRequest.newBuilder()
+                        .setID(idOf(cluster, removed))
+                        .build());
+        cluster.node(removed).kill9();
+    }
+
     /** A leader that is killed may leave a change half way in some groups: another one goes on with it. */
     @Test
     @Tag("long")

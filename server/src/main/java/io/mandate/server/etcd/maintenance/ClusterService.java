@@ -113,7 +113,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> responses) {
         UnaryResponses.send(
-                asRoot().thenCompose(version -> members.change(MemberRequest.remove(request.getID()))),
+                changeVoters(MemberRequest.remove(request.getID())),
                 responses,
                 changed -> MemberRemoveResponse.newBuilder()
                         .setHeader(header())
@@ -137,12 +137,18 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> responses) {
         UnaryResponses.send(
-                asRoot().thenCompose(version -> members.change(MemberRequest.promote(request.getID()))),
+                changeVoters(MemberRequest.promote(request.getID())),
                 responses,
                 changed -> MemberPromoteResponse.newBuilder()
                         .setHeader(header())
                         .addAllMembers(wire(changed))
                         .build());
+    }
+
+    /** After the answer an operator may stop a node, so every group must count its majority by the new voters. */
+    private CompletableFuture<Members> changeVoters(MemberRequest request) {
+        return asRoot().thenCompose(version -> members.change(request))
+                .thenCompose(decided -> members.inForce(request.id(), decided));
     }
 
     /** Mandate takes one peer URL per node, with the scheme that all members have. */
