@@ -226,7 +226,7 @@ class MembershipTest {
                     "the leader to be in its place",
                     () -> cluster.get(leader).status().isLeader());
             long silent = leader % 3 + 1;
-            CompletableFuture<Void> resumed = pause(cluster, silent);
+            CompletableFuture<Void> resumed = cluster.pause(silent);
             try {
                 assertThatThrownBy(() -> change(cluster, leader, MemberRequest.remove(silent % 3 + 1)))
                         .satisfies(failed ->
@@ -247,7 +247,7 @@ class MembershipTest {
             eventually(
                     "the leader to be known in its place",
                     () -> cluster.get(asked).status().leaderId() == leader);
-            CompletableFuture<Void> resumed = pause(cluster, leader);
+            CompletableFuture<Void> resumed = cluster.pause(leader);
             try {
                 assertThat(change(cluster, asked, MemberRequest.remove(leader)).list())
                         .hasSize(2);
@@ -255,18 +255,6 @@ class MembershipTest {
                 resumed.complete(null);
             }
         }
-    }
-
-    /** Blocks the loop of a member until the result is completed. */
-    private static CompletableFuture<Void> pause(TestCluster cluster, long member) {
-        CompletableFuture<Void> paused = new CompletableFuture<>();
-        CompletableFuture<Void> resumed = new CompletableFuture<>();
-        cluster.host(member).loop().execute(() -> {
-            paused.complete(null);
-            resumed.join();
-        });
-        get(paused);
-        return resumed;
     }
 
     @Test

@@ -286,8 +286,7 @@ class RaftReplicaTest {
             List<Long> others = cluster.membersByAddress().stream()
                     .filter(member -> member != leaving)
                     .toList();
-            CompletableFuture<Void> resumed = new CompletableFuture<>();
-            cluster.host(others.get(0)).loop().execute(resumed::join);
+            CompletableFuture<Void> resumed = cluster.pause(others.get(0));
             try {
                 cluster.host(leaving).handOver();
                 eventually(

@@ -161,6 +161,18 @@ final class TestCluster implements AutoCloseable {
         requireNonNull(running.remove(id)).stop();
     }
 
+    /** Blocks the loop of a member until the result is completed. */
+    CompletableFuture<Void> pause(long member) {
+        CompletableFuture<Void> paused = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        host(member).loop().execute(() -> {
+            paused.complete(null);
+            resumed.join();
+        });
+        get(paused);
+        return resumed;
+    }
+
     void wipe(long id) {
         try (Stream<Path> files = Files.walk(directory.resolve("member-" + id))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
