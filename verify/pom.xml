@@ -209,6 +209,49 @@
   </build>
 
   <profiles>
+    <!-- Only the simulations gain from the optimising compiler; in the other tests it takes two fifths of the JVM's
+      processor time. A test that is named would run in both executions. -->
+    <profile>
+      <id>simulations-apart</id>
+      <activation>
+        <property>
+          <name>!it.test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <excludes>
+                    <exclude>**/simulation/**</exclude>
+                  </excludes>
+                  <argLine>
+                    @{coverage.jvmOptions} ${test.jvmOptions} ${test.compilerOptions} ${server.jvmOptions}
+                  </argLine>
+                </configuration>
+              </execution>
+              <execution>
+                <id>simulations</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <includes combine.self="override">
+                    <include>**/simulation/**/*Test.java</include>
+                  </includes>
+                  <summaryFile>${project.build.directory}/failsafe-reports/simulations-summary.xml</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- As users run them. -->
     <profile>
       <id>long</id>

@@ -120,7 +120,7 @@ public final class SideBySide implements Callable<Integer> {
 
     @Option(
             names = "--short",
-            description = "Smoke test: every row for a moment, about 90 s in all. The figures mean nothing.")
+            description = "Smoke test: every row for a moment, about 80 s in all. The figures mean nothing.")
     private boolean smoke;
 
     @Option(

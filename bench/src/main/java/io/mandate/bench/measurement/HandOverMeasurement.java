@@ -2,6 +2,7 @@ package io.mandate.bench.measurement;
 
 import io.mandate.bench.harness.Measurement;
 import io.mandate.bench.harness.Percentiles;
+import io.mandate.bench.harness.Settings;
 import io.mandate.bench.harness.Target;
 import io.mandate.bench.metric.Metric;
 import io.mandate.bench.metric.Metrics;
@@ -24,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 public final class HandOverMeasurement implements Measurement {
     private static final int CANDIDATES = 128;
     private static final int CONNECTIONS = 8;
-    private static final int MEASURED = 512;
+    private static final int MEASURED_MAX = 512;
+    private static final long PAUSE_MILLIS = 5;
     private static final double NANOS_PER_MILLI = 1e6;
     private static final long SECONDS_MAX = 60;
 
@@ -54,8 +56,7 @@ public final class HandOverMeasurement implements Measurement {
                         .candidate("candidate-" + i)
                         .join());
             }
-            Percentiles delays =
-                    new Percentiles(handOver(candidates, target.settings().heatMillis()));
+            Percentiles delays = new Percentiles(handOver(candidates, target.settings()));
             target.add(Metrics.HANDOVER_MEDIAN, delays.at(50) / NANOS_PER_MILLI);
             target.add(Metrics.HANDOVER_HIGH, delays.at(99) / NANOS_PER_MILLI);
         } finally {
@@ -64,16 +65,16 @@ public final class HandOverMeasurement implements Measurement {
         }
     }
 
-    private long[] handOver(List<Election> candidates, long heatMillis) throws Exception {
+    private long[] handOver(List<Election> candidates, Settings settings) throws Exception {
         candidates.forEach(this::campaign);
         Term term = next();
-        long heatedNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(heatMillis);
+        long heatedNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.heatMillis());
         while (System.nanoTime() < heatedNanos) {
             term = handOver(term);
         }
-        long[] delays = new long[MEASURED];
-        for (int i = 0; i < MEASURED; i++) {
-            TimeUnit.MILLISECONDS.sleep(5);
+        long[] delays = new long[(int) Math.min(MEASURED_MAX, 1 + settings.windowMillis() / PAUSE_MILLIS)];
+        for (int i = 0; i < delays.length; i++) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             long resignedNanos = System.nanoTime();
             term = handOver(term);
             delays[i] = term.beganNanos - resignedNanos;
