@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,10 @@ public final class StoreProcess implements AutoCloseable {
     private static final int PORT_MIN = 22_000;
 
     private static final int PORT_MAX = 31_999;
+
+    /** Begins at random, because other JVMs pick ports too. */
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX + 1));
 
     /** How to start the server. */
     public interface Command {
@@ -53,10 +58,13 @@ public final class StoreProcess implements AutoCloseable {
         return new StoreProcess(command);
     }
 
-    /** A port of the loopback interface on which nothing listens now. */
+    /**
+     * A port of the loopback interface on which nothing listens now. It is returned again only after 10,000 others were
+     * tried, so several can be picked before their servers start.
+     */
     public static int freePort() throws IOException {
         while (true) {
-            int port = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX + 1);
+            int port = NEXT_PORT.getAndUpdate(last -> last == PORT_MAX ? PORT_MIN : last + 1);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (BindException taken) {

@@ -75,7 +75,14 @@ public final class ConsulCluster implements BeforeAllCallback, AfterAllCallback,
         if (servers > 1) {
             startAgent(StoreProcess.freePort(), common);
         }
-        leader();
+        try {
+            leader();
+        } catch (AssertionError none) {
+            for (StoreProcess agent : agents) {
+                System.out.println("agent alive=" + agent.isAlive() + "\n" + Files.readString(agent.log()));
+            }
+            throw none;
+        }
     }
 
     @Override
