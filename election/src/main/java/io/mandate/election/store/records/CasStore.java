@@ -22,6 +22,17 @@ import java.util.concurrent.CompletionStage;
  * are in the stage, and are not thrown. Thread-safe. The conformance suite of the test kit tests all this.
  */
 public interface CasStore extends AutoCloseable {
+    /**
+     * Whether the record of this name is a lease. An adapter that makes requests wait, as for a connection, serves those
+     * for leases first and never refuses them because others wait: a renewal that comes too late ends all terms of the
+     * process. A {@link #readAll} has only leases, or none.
+     *
+     * @since 0.2
+     */
+    static boolean isLease(String name) {
+        return name.startsWith("lease/");
+    }
+
     /** What the store promises; the same for as long as it is open. */
     CasGuarantees guarantees();
 
