@@ -112,6 +112,11 @@ public final class Node implements AutoCloseable {
         host.replicas().forEach(replica -> AutoCompactor.start(options.autoCompaction(), replica, scheduler));
         CompletableFuture.allOf(host.replicas().stream().map(this::published).toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> ready.complete(null));
+        // A leader without its lease keeper would neither renew nor expire leases, and watches without their hub would
+        // stay silent. So the node does not wait for its owner to close it.
+        failure.thenRun(() -> new DefaultThreadFactory("node-failed", true)
+                .newThread(parts::close)
+                .start());
     }
 
     private EtcdApi.Group group(RaftReplica replica) {
@@ -224,7 +229,7 @@ public final class Node implements AutoCloseable {
         return ready;
     }
 
-    /** Completes with the reason if the node fails and must be closed. */
+    /** Completes with the reason if the node fails. It then closes itself; {@link #close} waits for that. */
     public CompletableFuture<String> failure() {
         return failure;
     }

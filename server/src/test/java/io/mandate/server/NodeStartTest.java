@@ -208,4 +208,14 @@ class NodeStartTest {
         Node.start(oneOfTwo).close();
         before.awaitReleased();
     }
+
+    @Test
+    void aNodeThatHasFailedReleasesEverythingWithoutBeingClosed() throws Exception {
+        Footprint before = Footprint.now();
+        try (Node node = Node.start(options().build())) {
+            node.ready().get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+            node.failure().complete("the lease keeper has failed");
+            before.awaitReleased();
+        }
+    }
 }

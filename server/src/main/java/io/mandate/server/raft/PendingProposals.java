@@ -15,6 +15,9 @@ final class PendingProposals {
      */
     static final int BYTES_MAX = 128 << 20;
 
+    /** {@linkplain Proposal#isUrgent Urgent} proposals have a tenth more of both limits, which others cannot use up. */
+    private static final int RESERVE_PARTS = 10;
+
     private final int bytesMax;
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
@@ -35,9 +38,9 @@ final class PendingProposals {
     }
 
     /** Counts a proposal until it {@linkplain #completed completes}; if a limit is reached, returns false instead. */
-    boolean admit(int proposalBytes) {
-        boolean admitted = count.incrementAndGet() <= COUNT_MAX;
-        admitted &= bytes.addAndGet(proposalBytes) <= bytesMax;
+    boolean admit(int proposalBytes, boolean urgent) {
+        boolean admitted = count.incrementAndGet() <= COUNT_MAX + (urgent ? COUNT_MAX / RESERVE_PARTS : 0);
+        admitted &= bytes.addAndGet(proposalBytes) <= (long) bytesMax + (urgent ? bytesMax / RESERVE_PARTS : 0);
         if (!admitted) {
             completed(proposalBytes, true);
         }

@@ -1,28 +1,58 @@
 package io.mandate.server.raft;
 
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * A request that waits for its outcome, with its encoded size. Counted by {@link PendingProposals} until it completes,
  * so it is completed by its own methods only.
  */
 final class Proposal {
+    /** For a request whose caller never leaves. */
+    static final BooleanSupplier AWAITED = () -> false;
+
     final Request request;
     final int bytes;
     final long deadlineNanos;
     final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private final PendingProposals pending;
+    private final BooleanSupplier abandoned;
 
     /** Whether its duration is measured; used on the loop only. */
     boolean timed;
 
     Proposal(Request request, int bytes, long deadlineNanos, PendingProposals pending) {
+        this(request, bytes, deadlineNanos, pending, AWAITED);
+    }
+
+    Proposal(Request request, int bytes, long deadlineNanos, PendingProposals pending, BooleanSupplier abandoned) {
+        this.abandoned = abandoned;
         this.request = request;
         this.bytes = bytes;
         this.deadlineNanos = deadlineNanos;
         this.pending = pending;
+    }
+
+    /**
+     * Whether it goes before others. A process does nothing until it has a lease, and the keys of a dead one block
+     * others until its lease has expired. A request with an id keeps its place, because the answers to older ids are
+     * forgotten.
+     */
+    boolean isUrgent() {
+        return (request.command() instanceof Command.LeaseGrant || request.command() instanceof Command.LeaseExpire)
+                && request.id() == null;
+    }
+
+    /** Fails the proposal if its caller has left, and returns whether it has. It must be in no log. */
+    boolean dropIfAbandoned() {
+        if (!abandoned.getAsBoolean()) {
+            return false;
+        }
+        fail(new ReplicationException(ReplicationException.Kind.TIMED_OUT, "the caller has left"));
+        return true;
     }
 
     boolean isOverdue(long nowNanos) {

@@ -8,17 +8,19 @@ import io.mandate.server.raft.ReplicationException.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of this node's clients to one group. They wait until the group has a leader; what waits together travels
- * together. {@link #propose} and the counters are thread-safe, everything else runs on the node's loop.
+ * together, the {@linkplain Proposal#isUrgent urgent} ones first, and without those whose callers have left.
+ * {@link #propose} and the counters are thread-safe, everything else runs on the node's loop.
  *
  * <p>A request that this node has appended to its log completes when an entry is applied at its index: with the outcome
  * if it is the same entry, and otherwise it can never be committed, and is proposed again without harm.
@@ -30,7 +32,8 @@ final class ProposalQueue {
     private final LongSupplier nanoTime;
     private final PendingProposals pending;
     private final Queue<Proposal> added = new ConcurrentLinkedQueue<>();
-    private final Deque<Proposal> waiting = new ArrayDeque<>();
+    private final Deque<Proposal> urgent = new ArrayDeque<>();
+    private final Deque<Proposal> ordinary = new ArrayDeque<>();
 
     /** In the order of their indexes. */
     private final Deque<Appended> appended = new ArrayDeque<>();
@@ -70,15 +73,23 @@ final class ProposalQueue {
      * @param bytes the encoded size of the request
      */
     CompletableFuture<Outcome> propose(Request request, int bytes) {
-        Proposal proposal = proposal(request, bytes);
+        return propose(request, bytes, Proposal.AWAITED);
+    }
+
+    /** As above, for a caller that may leave. */
+    CompletableFuture<Outcome> propose(Request request, int bytes, BooleanSupplier abandoned) {
+        Proposal proposal = new Proposal(request, bytes, deadlineNanos(), pending, abandoned);
         add(proposal);
         return proposal.outcome;
     }
 
     /** Creates a proposal for {@link #add}. */
     Proposal proposal(Request request, int bytes) {
-        long deadlineNanos = nanoTime.getAsLong() + settings.requestTimeoutMillis() * 1_000_000;
-        return new Proposal(request, bytes, deadlineNanos, pending);
+        return new Proposal(request, bytes, deadlineNanos(), pending);
+    }
+
+    private long deadlineNanos() {
+        return nanoTime.getAsLong() + settings.requestTimeoutMillis() * 1_000_000;
     }
 
     /** Adds a proposal, or fails it because of a limit, which its failure names. */
@@ -87,7 +98,7 @@ final class ProposalQueue {
             proposal.refuse(new ReplicationException(
                     Kind.REQUEST_TOO_LARGE,
                     "a request of " + proposal.bytes + " bytes is above the limit of " + settings.requestBytesMax()));
-        } else if (!pending.admit(proposal.bytes)) {
+        } else if (!pending.admit(proposal.bytes, proposal.isUrgent())) {
             proposal.refuse(new ReplicationException(
                     Kind.TOO_MANY_REQUESTS, pending.limits() + ", are waiting on this node: retry later"));
         } else {
@@ -103,13 +114,13 @@ final class ProposalQueue {
         takeAdded();
         List<Proposal> packed = new ArrayList<>();
         int bytes = 0;
-        for (Proposal next = waiting.pollFirst(); next != null; next = waiting.pollFirst()) {
+        for (Proposal next = pollWaiting(); next != null; next = pollWaiting()) {
             if (!packed.isEmpty()
                     && (bytes + next.bytes > RequestBatch.BYTES_MAX || packed.size() == RequestBatch.REQUESTS_MAX)) {
-                waiting.addFirst(next);
+                waitingLike(next).addFirst(next);
                 break;
             }
-            if (!next.outcome.isDone()) {
+            if (!next.outcome.isDone() && !next.dropIfAbandoned()) {
                 packed.add(next);
                 bytes += next.bytes;
             }
@@ -119,6 +130,14 @@ final class ProposalQueue {
         }
         time(packed.get(0));
         return Optional.of(RequestBatch.of(packed, version));
+    }
+
+    private @Nullable Proposal pollWaiting() {
+        return urgent.isEmpty() ? ordinary.pollFirst() : urgent.pollFirst();
+    }
+
+    private Deque<Proposal> waitingLike(Proposal proposal) {
+        return proposal.isUrgent() ? urgent : ordinary;
     }
 
     /** Only the oldest request of a batch is measured, so the cost does not grow with the load. */
@@ -133,7 +152,7 @@ final class ProposalQueue {
 
     private void takeAdded() {
         for (Proposal next = added.poll(); next != null; next = added.poll()) {
-            waiting.addLast(next);
+            waitingLike(next).addLast(next);
         }
     }
 
@@ -141,7 +160,7 @@ final class ProposalQueue {
     void putBack(RequestBatch batch) {
         List<Proposal> proposals = batch.proposals();
         for (int i = proposals.size() - 1; i >= 0; i--) {
-            waiting.addFirst(proposals.get(i));
+            waitingLike(proposals.get(i)).addFirst(proposals.get(i));
         }
     }
 
@@ -189,13 +208,12 @@ final class ProposalQueue {
     /** Fails overdue requests. */
     void expire(long nowNanos) {
         takeAdded();
-        while (!waiting.isEmpty() && waiting.getFirst().isOverdue(nowNanos)) {
-            waiting.removeFirst()
-                    .fail(new ReplicationException(Kind.NO_LEADER, "no leader within the request timeout"));
-        }
-        for (Iterator<Appended> batches = appended.iterator(); batches.hasNext(); ) {
-            List<Proposal> proposals = batches.next().batch().proposals();
-            if (!proposals.get(0).isOverdue(nowNanos)) {
+        expire(urgent, nowNanos);
+        expire(ordinary, nowNanos);
+        for (Appended entry : appended) {
+            List<Proposal> proposals = entry.batch().proposals();
+            // Urgent requests may stand before older ones, and are then up to a request timeout younger.
+            if (!proposals.get(0).isOverdue(nowNanos) && !proposals.get(0).isUrgent()) {
                 return;
             }
             for (Proposal proposal : proposals) {
@@ -206,12 +224,25 @@ final class ProposalQueue {
         }
     }
 
+    /** Those whose callers have left are dropped early, or they would use up the limit while there is no leader. */
+    private static void expire(Deque<Proposal> waiting, long nowNanos) {
+        for (Proposal first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
+            if (first.isOverdue(nowNanos)) {
+                first.fail(new ReplicationException(Kind.NO_LEADER, "no leader within the request timeout"));
+            } else if (!first.dropIfAbandoned()) {
+                return;
+            }
+            waiting.removeFirst();
+        }
+    }
+
     /** Fails all requests, and all that are added from now on. */
     void stop() {
         stopped = true;
         failAdded();
-        waiting.forEach(proposal -> proposal.fail(ReplicationException.stopping()));
-        waiting.clear();
+        for (Proposal next = pollWaiting(); next != null; next = pollWaiting()) {
+            next.fail(ReplicationException.stopping());
+        }
         appended.forEach(batch -> fail(batch.batch(), ReplicationException.stopping()));
         appended.clear();
     }

@@ -6,14 +6,12 @@ import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
 import io.mandate.raft.Ready;
 import io.mandate.server.log.DamagedLogException;
-import io.mandate.server.log.FailedLogException;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import io.netty.buffer.ByteBuf;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * turn's, so batches are as large as the load makes them.
  *
  * <p>Thread-safe are {@link #wake}, {@link #execute}, {@link #submit} and what has to do with the start and the end;
- * everything else runs on the loop.
+ * everything else runs on the loop, as one of its {@link LoopEvents}. Futures and listeners are called in the middle of
+ * an event, so whatever they can call only adds to a queue, which a later event takes up.
  */
 public final class RaftDriver {
     private static final Logger LOG = LoggerFactory.getLogger(RaftDriver.class);
@@ -68,6 +67,7 @@ public final class RaftDriver {
 
     // Only the loop uses what follows.
 
+    private final LoopEvents events = new LoopEvents(this::failed);
     private final LogWrites writes;
     private final Map<Long, ByteBuf> frames = new HashMap<>();
     private final Map<Long, Heartbeat> heartbeats = new HashMap<>();
@@ -151,7 +151,7 @@ public final class RaftDriver {
     public void execute(Runnable task) {
         try {
             loop.execute(() -> {
-                guard(task);
+                events.handle(task);
                 wake();
             });
         } catch (RejectedExecutionException stopping) {
@@ -159,15 +159,14 @@ public final class RaftDriver {
         }
     }
 
-    /** Runs a task on the loop and returns its result; fails with STOPPED after {@link #stop}. */
+    /** Runs a task on the loop and returns its result; fails with STOPPED if the node has ended, or does by it. */
     <T> CompletableFuture<T> submit(Supplier<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
             loop.execute(() -> {
-                try {
-                    result.complete(task.get());
-                } catch (RuntimeException | Error failed) {
-                    result.completeExceptionally(failed);
+                events.handle(() -> result.complete(task.get()));
+                if (!result.isDone()) {
+                    result.completeExceptionally(ReplicationException.stopping());
                 }
                 wake();
             });
@@ -177,21 +176,10 @@ public final class RaftDriver {
         return result;
     }
 
-    /** A bug, or a failure of the disk, ends the node: it must not go on with half a turn. */
-    private void guard(Runnable task) {
-        if (failure.isDone()) {
-            return;
-        }
-        try {
-            task.run();
-        } catch (FailedLogException | DamagedLogException | UncheckedIOException environment) {
-            LOG.error("node-failed cause=\"{}\"", environment.getMessage());
-            LOG.debug("node-failed", environment);
-            failure.complete(String.valueOf(environment.getMessage()));
-        } catch (RuntimeException | Error bug) {
-            LOG.error("node-failed", bug);
-            failure.complete(bug.toString());
-        }
+    /** A bug, or a failure of the disk, ends the node. No turn follows that would answer or expire its requests. */
+    private void failed(String reason) {
+        failure.complete(reason);
+        replicas.forEach(RaftReplica::stop);
     }
 
     // What happens in the network.
@@ -235,7 +223,7 @@ public final class RaftDriver {
             if (message instanceof AppendResponse response) {
                 heartbeatAnswered(response, nowNanos);
             }
-            guard(() -> replicas.get(group).receive(message, nowNanos));
+            events.handle(() -> replicas.get(group).receive(message, nowNanos));
         }
         wake();
     }
@@ -255,7 +243,7 @@ public final class RaftDriver {
         woken.set(false);
         SegmentLog opened = log;
         if (opened != null) {
-            guard(() -> turn(opened));
+            events.handle(() -> turn(opened));
         }
     }
 
@@ -360,7 +348,7 @@ public final class RaftDriver {
     }
 
     private void keepHouse() {
-        guard(() -> {
+        events.handle(() -> {
             replicas.forEach(this::trim);
             placement.tick(loop.nanoTime());
             membership.tick();
@@ -371,7 +359,7 @@ public final class RaftDriver {
     /** Removes superseded history, some in each task, so that other tasks run in between. */
     private void trim(RaftReplica replica) {
         if (replica.trim()) {
-            loop.execute(() -> guard(() -> trim(replica)));
+            loop.execute(() -> events.handle(() -> trim(replica)));
         }
     }
 
@@ -391,12 +379,18 @@ public final class RaftDriver {
 
     /** Fails pending requests, and all later ones; the log is not used after that. */
     public CompletableFuture<Void> stop() {
-        return submit(() -> {
-            replicas.forEach(RaftReplica::stop);
-            log = null;
-            writes.stop();
-            return null;
-        });
+        try {
+            // Not an event: a node that has failed must stop, too.
+            return CompletableFuture.runAsync(
+                    () -> {
+                        replicas.forEach(RaftReplica::stop);
+                        log = null;
+                        writes.stop();
+                    },
+                    loop::execute);
+        } catch (RejectedExecutionException stopping) {
+            return CompletableFuture.failedFuture(ReplicationException.stopping());
+        }
     }
 
     // What the replicas use.

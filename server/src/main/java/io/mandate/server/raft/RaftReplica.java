@@ -35,6 +35,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,6 +87,11 @@ public final class RaftReplica implements Replica {
 
     /** The term in which the listeners know this node as the leader; 0 for none. */
     private long announcedTerm;
+
+    /** Applied, and answered when the listeners have been told. */
+    private final List<Completion> completions = new ArrayList<>();
+
+    private record Completion(List<Proposal> proposals, List<Outcome> outcomes) {}
 
     /** What exists only while the group runs. */
     private record Running(RaftCore core, SegmentLog log) {}
@@ -383,8 +389,6 @@ public final class RaftReplica implements Replica {
     }
 
     private void applyUpTo(long last, RaftCore core) {
-        record Completion(List<Proposal> proposals, List<Outcome> outcomes) {}
-        List<Completion> completions = new ArrayList<>();
         int commands = 0;
         long bytes = 0;
         while (appliedIndex < last && commands < COMMANDS_PER_TURN) {
@@ -418,6 +422,7 @@ public final class RaftReplica implements Replica {
                 completion.proposals().get(i).complete(completion.outcomes().get(i));
             }
         }
+        completions.clear();
         if (snapshots.isDueAfter(commands, bytes)) {
             Position applied = new Position(appliedIndex, appliedTerm);
             snapshots.save(core, new Snapshot(applied, core.configurationAt(appliedIndex)), machine.capture());
@@ -582,7 +587,12 @@ public final class RaftReplica implements Replica {
 
     @Override
     public CompletableFuture<Outcome> propose(Request request, int bytes) {
-        CompletableFuture<Outcome> outcome = queue.propose(request, bytes);
+        return propose(request, bytes, Proposal.AWAITED);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Request request, int bytes, BooleanSupplier abandoned) {
+        CompletableFuture<Outcome> outcome = queue.propose(request, bytes, abandoned);
         driver.wake();
         return outcome;
     }
@@ -672,6 +682,11 @@ public final class RaftReplica implements Replica {
     }
 
     @Override
+    public boolean hasFailed() {
+        return driver.failure().isDone();
+    }
+
+    @Override
     public long term() {
         return leader.term();
     }
@@ -723,6 +738,9 @@ public final class RaftReplica implements Replica {
     void stop() {
         leader.stop();
         queue.stop();
+        for (Completion interrupted : completions) {
+            interrupted.proposals().forEach(proposal -> proposal.fail(ReplicationException.stopping()));
+        }
         reads.stop();
     }
 }

@@ -100,7 +100,15 @@ final class ReadBarriers {
         while (!answered.isEmpty() && answered.getFirst().index() <= appliedIndex) {
             Group group = answered.removeFirst();
             long nowNanos = nanoTime.getAsLong();
-            for (Reader reader : group.readers()) {
+            // Renewals wait for the proofs of leadership, and a read is served by the thread that completes it.
+            serve(group, true, nowNanos);
+            serve(group, false, nowNanos);
+        }
+    }
+
+    private void serve(Group group, boolean proofs, long nowNanos) {
+        for (Reader reader : group.readers()) {
+            if (reader.leadersOnly == proofs) {
                 if (nowNanos - reader.startNanos > SLOW_NANOS) {
                     slow.increment();
                 }

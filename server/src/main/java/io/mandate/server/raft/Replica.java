@@ -6,6 +6,7 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * This node's replica of a group's keyspace, and the interface to change it. Thread-safe; no method blocks. Every
@@ -22,6 +23,16 @@ public interface Replica {
      * @param bytes the request's {@link RequestCodec#size encoded size}
      */
     CompletableFuture<Outcome> propose(Request request, int bytes);
+
+    /**
+     * As {@link #propose(Request, int)}, for a caller that may leave. If it has left before the request is appended or
+     * forwarded, the request is dropped, and the future fails with TIMED_OUT.
+     *
+     * @param abandoned whether the caller has left; is asked on the node's loop
+     */
+    default CompletableFuture<Outcome> propose(Request request, int bytes, BooleanSupplier abandoned) {
+        return propose(request, bytes);
+    }
 
     /** As {@link #propose(Request, int)}, for a caller that does not need the size. */
     default CompletableFuture<Outcome> propose(Request request) {
@@ -67,6 +78,11 @@ public interface Replica {
     Keyspace keyspace();
 
     ReplicaStatus status();
+
+    /** Whether a bug or the disk has ended the node. Its keyspace may then be half changed, and must not be served. */
+    default boolean hasFailed() {
+        return false;
+    }
 
     /**
      * The latest term that this node has seen, as in {@link #status} but cheap enough for every response. Never

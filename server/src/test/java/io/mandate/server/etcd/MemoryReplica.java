@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,11 @@ final class MemoryReplica implements Replica {
     private volatile CompletableFuture<Void> proposals = CompletableFuture.completedFuture(null);
     private volatile boolean leaderKnown = true;
     volatile boolean caughtUp = true;
+    volatile boolean hasFailed;
+
+    /** Whether the caller of the latest proposal that can be abandoned has left. */
+    volatile BooleanSupplier abandoned = () -> false;
+
     private long index;
 
     /** From now on everything fails with {@code kind}; null ends the failure. */
@@ -90,6 +96,17 @@ final class MemoryReplica implements Replica {
         }
         proposed.add(request);
         return proposals.thenApply(open -> apply(request));
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Request request, int bytes, BooleanSupplier callerHasLeft) {
+        abandoned = callerHasLeft;
+        return propose(request, bytes);
+    }
+
+    @Override
+    public boolean hasFailed() {
+        return hasFailed;
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -184,5 +186,43 @@ class ProposalQueueTest {
         TextMetrics metrics = new TextMetrics();
         metrics.histogram("seconds", "", Labels.NONE, timed.durations());
         assertThat(metrics.text()).endsWith("seconds_sum 0.003\nseconds_count 1\n");
+    }
+
+    @Test
+    void aRequestWhoseCallerHasLeftIsNotProposed() {
+        CompletableFuture<Outcome> awaited = propose(put(1));
+        CompletableFuture<Outcome> abandoned = queue.propose(put(1), RequestCodec.size(put(1)), () -> true);
+
+        assertThat(outcomesOf(next())).containsExactly(awaited);
+        assertFailed(abandoned, ReplicationException.Kind.TIMED_OUT, "left");
+    }
+
+    @Test
+    void withoutALeaderAbandonedRequestsDoNotUseUpTheLimit() {
+        queue.propose(put(1), RequestCodec.size(put(1)), () -> true);
+        queue.expire(System.nanoTime());
+        assertThat(queue.pending()).isZero();
+    }
+
+    @Test
+    void aRequestThatIsInTheLogGetsItsOutcomeAlsoIfItsCallerHasLeft() {
+        AtomicBoolean left = new AtomicBoolean();
+        CompletableFuture<Outcome> outcome = queue.propose(put(1), RequestCodec.size(put(1)), left::get);
+        queue.appended(new Position(7, 2), next());
+        left.set(true);
+        queue.expire(System.nanoTime());
+
+        assertThat(outcome).isNotDone();
+        assertThat(queue.applied(new Position(7, 2))).hasSize(1);
+    }
+
+    @Test
+    void aGrantIsAdmittedAndGoesFirstWhenWritesHaveUsedUpTheLimit() {
+        for (int i = 0; i < PendingProposals.COUNT_MAX; i++) {
+            propose(put(1));
+        }
+        CompletableFuture<Outcome> grant = propose(Request.of(new Command.LeaseGrant(7, 2_000)));
+
+        assertThat(outcomesOf(next()).get(0)).isSameAs(grant);
     }
 }

@@ -1,5 +1,7 @@
 package io.mandate.server.etcd.call;
 
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.Status;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.KeyRange;
@@ -30,6 +32,7 @@ public final class Caller {
     private final AccessControl access;
     private final Replica group;
     private final Credentials credentials;
+    private final Context call = Context.current();
 
     /** Who the client was at the last check; empty for nobody. */
     private volatile String user = "";
@@ -38,6 +41,13 @@ public final class Caller {
         this.access = access;
         this.group = group;
         this.credentials = credentials;
+    }
+
+    /** Whether the call was cancelled, or its deadline has passed: nobody would read the response. */
+    public boolean hasLeft() {
+        // The timer that cancels a call at its deadline runs late on a loop that is busy.
+        Deadline deadline = call.getDeadline();
+        return call.isCancelled() || (deadline != null && deadline.isExpired());
     }
 
     /** Completes with the version of the users by which a requirement is met; at once if this node knows that it is. */

@@ -12,6 +12,7 @@ import io.mandate.etcdapi.AuthGrpc;
 import io.mandate.keyspace.api.Request.RequestId;
 import io.mandate.server.etcd.GroupDispatch;
 import io.mandate.server.raft.Replica;
+import io.mandate.server.raft.ReplicationException;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -85,6 +86,9 @@ public final class RequestMetadata implements ServerInterceptor {
     @Override
     public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(
             ServerCall<ReqT, RespT> call, Metadata metadata, ServerCallHandler<ReqT, RespT> next) {
+        if (replica.hasFailed()) {
+            return refuse(call, EtcdErrors.of(ReplicationException.Kind.STOPPED));
+        }
         if (replica.keyspace().isRecovering()) {
             return refuse(call, EtcdErrors.NO_LEADER); // the first leader finishes the recovery
         }

@@ -7,6 +7,7 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.server.raft.Replica;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,10 +30,15 @@ public final class SpaceQuota {
      * Proposes a request that may grow the data; fails with {@link EtcdErrors#NO_SPACE} if it would exceed the quota.
      */
     public CompletableFuture<Outcome> propose(Request request) {
+        return propose(request, () -> false);
+    }
+
+    /** As {@link #propose(Request)}; see {@link Replica#propose(Request, int, BooleanSupplier)}. */
+    public CompletableFuture<Outcome> propose(Request request, BooleanSupplier abandoned) {
         int requestBytes = RequestCodec.size(request);
         long dataBytes = replica.keyspace().sizeBytes();
         if (dataBytes + requestBytes <= quotaBytes) {
-            return replica.propose(request, requestBytes);
+            return replica.propose(request, requestBytes, abandoned);
         }
         raiseAlarm(dataBytes);
         return CompletableFuture.failedFuture(EtcdErrors.NO_SPACE.asRuntimeException());

@@ -17,7 +17,9 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.Requirement;
@@ -26,6 +28,7 @@ import io.mandate.server.etcd.call.SpaceQuota;
 import io.mandate.server.etcd.call.UnaryResponses;
 import io.mandate.server.meter.OperationCount;
 import io.mandate.server.raft.Replica;
+import io.mandate.server.raft.ReplicationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,7 +36,7 @@ import java.util.function.Supplier;
 
 /**
  * The KV service. Reads are answered from the local keyspace, after a read barrier unless the request is serializable;
- * writes are proposed.
+ * writes are proposed. Neither is done for a caller that has left by then.
  */
 public final class KvService extends KVGrpc.KVImplBase {
     /** The most key-values in the response to a write that are translated on the applying thread. */
@@ -166,15 +169,22 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private CompletableFuture<Outcome> read(boolean serializable, TxnOperation operation, Supplier<Outcome> read) {
-        return access.caller(replica).read(Requirement.of(operation), () -> readLocally(serializable, operation, read));
+        Caller caller = access.caller(replica);
+        return caller.read(Requirement.of(operation), () -> readLocally(caller, serializable, operation, read));
     }
 
     private CompletableFuture<Outcome> readLocally(
-            boolean serializable, TxnOperation operation, Supplier<Outcome> read) {
+            Caller caller, boolean serializable, TxnOperation operation, Supplier<Outcome> read) {
         Executor executor = replica.keyspace().isSmall(operation) ? Runnable::run : largeReads;
         CompletableFuture<Void> ready = serializable ? CompletableFuture.completedFuture(null) : replica.readBarrier();
         return ready.thenApplyAsync(
                 caughtUp -> {
+                    if (caller.hasLeft()) {
+                        throw new ReplicationException(ReplicationException.Kind.TIMED_OUT, "the caller has left");
+                    }
+                    if (replica.hasFailed()) {
+                        throw ReplicationException.stopping();
+                    }
                     Outcome outcome = read.get();
                     reads.add(outcome);
                     return outcome;
@@ -189,8 +199,12 @@ public final class KvService extends KVGrpc.KVImplBase {
      */
     private CompletableFuture<Outcome> propose(Command command, boolean growsData) {
         Request request = new Request(command, RequestMetadata.requestId());
-        CompletableFuture<Outcome> written =
-                access.caller(replica).propose(request, growsData ? quota::propose : replica::propose);
+        Caller caller = access.caller(replica);
+        CompletableFuture<Outcome> written = caller.propose(
+                request,
+                allowed -> growsData
+                        ? quota.propose(allowed, caller::hasLeft)
+                        : replica.propose(allowed, RequestCodec.size(allowed), caller::hasLeft));
         return written.thenCompose(outcome -> keyValues(outcome) <= INLINE_RESPONSE_KEY_VALUES_MAX
                 ? written
                 : CompletableFuture.supplyAsync(() -> outcome, largeReads));

@@ -87,7 +87,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         long leaseId = request.getID() == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : request.getID();
         long ttlMillis = RequestMetadata.leaseTtlMillis().orElse(Math.max(request.getTTL(), TTL_SECONDS_MIN) * 1000);
         Request grant = new Request(new Command.LeaseGrant(leaseId, ttlMillis), RequestMetadata.requestId());
-        UnaryResponses.send(access.caller(replica).propose(grant, quota::propose), responses, outcome -> {
+        Caller caller = access.caller(replica);
+        CompletableFuture<Outcome> result = caller.propose(grant, allowed -> quota.propose(allowed, caller::hasLeft));
+        UnaryResponses.send(result, responses, outcome -> {
             Outcome.Granted granted = UnaryResponses.expect(outcome, Outcome.Granted.class);
             return LeaseGrantResponse.newBuilder()
                     .setHeader(headers.at(granted.revision()))
