@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Timeout;
 public abstract class CasStoreConformance implements ConformanceSuite {
     private static final int WRITERS = 16;
     private static final int ROUNDS = 50;
+    private static final int BURST = 64;
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
     private static final int WRITES_WITH_LOSSES = 200;
     private static final double LOST_ANSWERS = 0.1;
 
@@ -62,6 +64,16 @@ public abstract class CasStoreConformance implements ConformanceSuite {
     /** As {@link #connect()}, to another address than the server's. */
     protected CasStore connect(InetSocketAddress address) throws Exception {
         throw new UnsupportedOperationException("a test that overrides server() must override this method too");
+    }
+
+    /**
+     * As {@link #connect(InetSocketAddress)}, with a timeout for its requests. Unless it is overridden, the test of
+     * silent connections is skipped.
+     *
+     * @since 0.2
+     */
+    protected CasStore connect(InetSocketAddress address, Duration timeout) throws Exception {
+        return Assumptions.abort("override connect(InetSocketAddress, Duration) to test silent connections");
     }
 
     /** How long the suite waits for an answer before it fails. */
@@ -304,6 +316,36 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         }
 
         assertThat(lost).as("lost answers").isPositive();
+    }
+
+    /**
+     * A connection to a host that has lost its power, or through a firewall that has forgotten it, ends without a
+     * reset. Requests may fail meanwhile, but an adapter must find its way to a new connection.
+     */
+    @Test
+    void connectionsThatHaveGoneSilentAreReplaced() throws Exception {
+        InetSocketAddress server = server();
+        Assumptions.assumeTrue(server != null, "this store is not reached over the network");
+        String name = freshName();
+        try (LossyProxy proxy = new LossyProxy(Objects.requireNonNull(server), 0);
+                CasStore relayed = connect(proxy.address(), SHORT_TIMEOUT)) {
+            Eventually.eventually("a first answer", patience(), () -> answers(relayed, name, 1), all -> all);
+            // Requests at the same time fill a pool, each of whose connections could cost a timeout.
+            answers(relayed, name, BURST);
+
+            proxy.silenceConnections();
+
+            Eventually.eventually(
+                    "an answer after the silence", patience(), () -> answers(relayed, name, 1), all -> all);
+        }
+    }
+
+    private boolean answers(CasStore from, String name, int reads) {
+        List<CompletionStage<Boolean>> answered = new ArrayList<>();
+        for (int i = 0; i < reads; i++) {
+            answered.add(from.read(name).handle((found, failure) -> failure == null));
+        }
+        return answered.stream().filter(this::get).count() == reads;
     }
 
     /** An earlier write without an answer may still be under way: from now on its version is old, and it is refused. */

@@ -28,6 +28,7 @@ public final class LossyProxy implements AutoCloseable {
     private final double lost;
     private final ServerSocket port;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+    private final Set<Socket> silent = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /**
@@ -48,6 +49,16 @@ public final class LossyProxy implements AutoCloseable {
     /** Where clients connect to. */
     public InetSocketAddress address() {
         return new InetSocketAddress(port.getInetAddress(), port.getLocalPort());
+    }
+
+    /**
+     * From now on nothing passes on the connections that are open, and no side learns of their end, as after a firewall
+     * has forgotten them. New connections work.
+     *
+     * @since 0.2
+     */
+    public void silenceConnections() {
+        silent.addAll(open);
     }
 
     private static void start(String name, Runnable task) {
@@ -73,21 +84,34 @@ public final class LossyProxy implements AutoCloseable {
 
     private void pass(Socket from, Socket to, double breaks) {
         byte[] buffer = new byte[BUFFER_BYTES];
-        try (from;
-                to) {
+        try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
-            for (int bytes = in.read(buffer);
-                    bytes >= 0 && ThreadLocalRandom.current().nextDouble() >= breaks;
-                    bytes = in.read(buffer)) {
+            for (int bytes = in.read(buffer); bytes >= 0; bytes = in.read(buffer)) {
+                if (silent.contains(from)) {
+                    continue;
+                }
+                if (ThreadLocalRandom.current().nextDouble() < breaks) {
+                    break;
+                }
                 out.write(buffer, 0, bytes);
                 out.flush();
             }
         } catch (IOException broken) {
-            // Either side has closed the connection, and so does the other.
-        } finally {
-            open.remove(from);
-            open.remove(to);
+            // Either side has closed the connection.
+        }
+        if (!silent.contains(from)) {
+            end(from);
+            end(to);
+        }
+    }
+
+    private void end(Socket socket) {
+        open.remove(socket);
+        try {
+            socket.close();
+        } catch (IOException broken) {
+            // It is closed all the same.
         }
     }
 

@@ -68,7 +68,8 @@ class CasStoreConformanceTest {
                 of("never calls", BrokenRecords::neverCalls, "aWatchReportsItsBeginningAndChanges"),
                 of("answers when closed", BrokenRecords::answersWhenClosed, "requestsAfterClosingFailTheStage"),
                 of("changes its guarantees", BrokenRecords::changesItsGuarantees, "theGuaranteesDoNotChange"),
-                of("repeats writes", right -> right, "aLostAnswerIsAFailureAndNeverARefusal"));
+                of("repeats writes", right -> right, "aLostAnswerIsAFailureAndNeverARefusal"),
+                of("keeps its connection", right -> right, "connectionsThatHaveGoneSilentAreReplaced"));
     }
 
     private static Map<String, Method> checks() {
@@ -121,12 +122,12 @@ class CasStoreConformanceTest {
             return thread;
         }));
         private final Function<InMemoryCasStore, CasStore> breaking;
-        private final boolean repeatsWrites;
+        private final boolean misusesConnections;
         private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
 
-        Suite(Function<InMemoryCasStore, CasStore> breaking, boolean repeatsWrites) throws IOException {
+        Suite(Function<InMemoryCasStore, CasStore> breaking, boolean misusesConnections) throws IOException {
             this.breaking = breaking;
-            this.repeatsWrites = repeatsWrites;
+            this.misusesConnections = misusesConnections;
             Thread echo = new Thread(this::echo, "echo");
             echo.setDaemon(true);
             echo.start();
@@ -134,13 +135,22 @@ class CasStoreConformanceTest {
 
         private void echo() {
             while (true) {
-                try (Socket client = server.accept()) {
-                    client.getOutputStream().write(client.getInputStream().read());
+                try {
+                    Socket client = server.accept();
+                    Thread connection = new Thread(() -> echo(client), "echo");
+                    connection.setDaemon(true);
+                    connection.start();
                 } catch (IOException closed) {
-                    if (server.isClosed()) {
-                        return;
-                    }
+                    return;
                 }
+            }
+        }
+
+        private static void echo(Socket client) {
+            try (client) {
+                client.getInputStream().transferTo(client.getOutputStream());
+            } catch (IOException broken) {
+                // The proxy has lost an answer.
             }
         }
 
@@ -168,17 +178,40 @@ class CasStoreConformanceTest {
 
                 private CompletionStage<Optional<String>> lost(
                         String name, String expectedVersion, String content, String summary) {
-                    return repeatsWrites
+                    return misusesConnections
                             ? inner.compareAndSet(name, expectedVersion, content, summary)
                             : CompletableFuture.failedStage(new StoreException("the connection broke"));
                 }
             };
         }
 
-        private static boolean isAnswered(InetSocketAddress address) {
-            try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+        /** Asks on one connection, and on a new one after that has been silent, unless it misuses connections. */
+        @Override
+        protected CasStore connect(InetSocketAddress address, Duration timeout) throws IOException {
+            Socket kept = new Socket(address.getAddress(), address.getPort());
+            kept.setSoTimeout((int) timeout.toMillis() / 4);
+            return new BrokenRecords(records.connect()) {
+                @Override
+                public CompletionStage<VersionedRecord> read(String name) {
+                    return isAnsweredOn(kept) || (!misusesConnections && isAnswered(address))
+                            ? inner.read(name)
+                            : CompletableFuture.failedStage(new StoreException("no answer"));
+                }
+            };
+        }
+
+        private static boolean isAnsweredOn(Socket socket) {
+            try {
                 socket.getOutputStream().write(1);
                 return socket.getInputStream().read() == 1;
+            } catch (IOException broken) {
+                return false;
+            }
+        }
+
+        private static boolean isAnswered(InetSocketAddress address) {
+            try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
+                return isAnsweredOn(socket);
             } catch (IOException broken) {
                 return false;
             }
