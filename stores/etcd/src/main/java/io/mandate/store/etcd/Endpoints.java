@@ -1,37 +1,45 @@
 package io.mandate.store.etcd;
 
-import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.mandate.election.store.StoreException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /** The addresses of one store: one is used until it fails, then the next. Thread-safe. */
 final class Endpoints implements AutoCloseable {
-    /** Often enough to reconnect soon after a store has restarted, and rare enough not to burden it while it starts. */
-    private static final long RECONNECT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
+    /**
+     * What a connection is for. Leases have their own: on a shared one a renewal would wait behind the writes of this
+     * process in both sockets, for the flow control window, and for the server's limit of streams.
+     */
+    enum Lane {
+        KEYS,
+        LEASES
+    }
 
-    private final List<ManagedChannel> channels;
-
-    /** The channels, naming the group with every call. */
-    private final List<Channel> ways;
-
+    private final List<Link> keys;
+    private final List<Link> leases;
     private final String name;
     private final AtomicInteger current = new AtomicInteger();
-    private final AtomicLong reconnectNanos = new AtomicLong(System.nanoTime() - RECONNECT_NANOS_MIN);
     private volatile boolean closed;
 
-    /** @param group that every call goes to; group 0 is not named, because an etcd does not know groups */
-    Endpoints(List<ManagedChannel> channels, String name, int group) {
-        this.channels = List.copyOf(channels);
-        this.ways = channels.stream()
-                .map(channel ->
-                        group == 0 ? channel : ClientInterceptors.intercept(channel, StoreMetadata.toGroup(group)))
-                .toList();
+    /**
+     * Takes over the channels.
+     *
+     * @param forKeys a channel to each endpoint
+     * @param forLeases a channel to each endpoint, in the same order
+     * @param group that every call goes to
+     */
+    Endpoints(List<ManagedChannel> forKeys, List<ManagedChannel> forLeases, String name, int group) {
+        this.keys = links(forKeys, group);
+        this.leases = forLeases.equals(forKeys) ? keys : links(forLeases, group);
         this.name = name;
+    }
+
+    private static List<Link> links(List<ManagedChannel> channels, int group) {
+        return IntStream.range(0, channels.size())
+                .mapToObj(endpoint -> new Link(endpoint, channels.get(endpoint), group, System::nanoTime))
+                .toList();
     }
 
     /** The store's addresses, for messages. */
@@ -40,27 +48,19 @@ final class Endpoints implements AutoCloseable {
     }
 
     int count() {
-        return channels.size();
+        return keys.size();
     }
 
-    Channel current() {
-        return ways.get(Math.floorMod(current.get(), channels.size()));
+    Link current(Lane lane) {
+        return (lane == Lane.KEYS ? keys : leases).get(current.get());
     }
 
     /** Changes to the next address, unless another caller already left this one. */
-    void leave(Channel failed) {
-        int at = current.get();
-        if (ways.get(Math.floorMod(at, ways.size())) == failed && current.compareAndSet(at, at + 1)) {
-            connectAgain(channels.get(Math.floorMod(at + 1, channels.size())));
-        }
-    }
-
-    /** A channel by itself waits up to two minutes before it connects again to a server that was away for long. */
-    private void connectAgain(ManagedChannel channel) {
-        long now = System.nanoTime();
-        long last = reconnectNanos.get();
-        if (now - last >= RECONNECT_NANOS_MIN && reconnectNanos.compareAndSet(last, now)) {
-            channel.resetConnectBackoff();
+    void leave(Link failed) {
+        int next = (failed.endpoint() + 1) % count();
+        if (current.compareAndSet(failed.endpoint(), next)) {
+            keys.get(next).connectSoon();
+            leases.get(next).connectSoon();
         }
     }
 
@@ -76,6 +76,7 @@ final class Endpoints implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        channels.forEach(ManagedChannel::shutdownNow);
+        keys.forEach(Link::close);
+        leases.forEach(Link::close);
     }
 }

@@ -67,6 +67,8 @@ import org.jspecify.annotations.Nullable;
  * the request counts as successful. So if two writers write the same value on the same lease upon the same version,
  * both may be told that they succeeded; values that name their writer avoid it.
  *
+ * <p>Leases are granted, renewed and revoked on a second connection, so that they never wait for keys and watches.
+ *
  * <p>Thread-safe.
  */
 public final class EtcdStore implements LeaseStore {
@@ -84,6 +86,7 @@ public final class EtcdStore implements LeaseStore {
 
     private final Endpoints endpoints;
     private final Unary unary;
+    private final Unary ofLeases;
     private final KeepAlives keepAlives;
     private final Watches watches;
     private final RequestIds requestIds = new RequestIds();
@@ -96,16 +99,17 @@ public final class EtcdStore implements LeaseStore {
      */
     private final Map<Long, Long> ttlMillisByLease = new ConcurrentHashMap<>();
 
-    private EtcdStore(List<ManagedChannel> channels, String addresses, Duration requestTimeout, int group) {
-        this.endpoints = new Endpoints(channels, addresses, group);
-        this.unary = new Unary(endpoints, requestTimeout);
-        this.keepAlives = new KeepAlives(endpoints);
+    private EtcdStore(Endpoints endpoints, Duration requestTimeout, int group) {
+        this.endpoints = endpoints;
+        this.unary = new Unary(endpoints, Endpoints.Lane.KEYS, requestTimeout);
+        this.ofLeases = new Unary(endpoints, Endpoints.Lane.LEASES, requestTimeout);
+        this.keepAlives = new KeepAlives(endpoints, requestTimeout);
         this.watches = new Watches(endpoints);
         this.timeoutMillis = requestTimeout.toMillis();
         this.groups = askGroups(group);
         boolean mandate = groups > 0;
         this.guarantees = new StoreGuarantees(
-                (mandate ? "Mandate at " : "etcd at ") + addresses,
+                (mandate ? "Mandate at " : "etcd at ") + endpoints.name(),
                 StoreGuarantees.Expiry.STORE,
                 mandate ? MANDATE_TTL_MILLIS_MIN : ETCD_TTL_MILLIS_MIN,
                 mandate ? 1 : ETCD_TTL_MILLIS_STEP,
@@ -134,13 +138,15 @@ public final class EtcdStore implements LeaseStore {
                 options.security().channelBuilders(Endpoint.parseAll(options.endpoints()));
         builders.forEach(builder -> customizer.accept(
                 builder.maxInboundMessageSize(RESPONSE_BYTES_MAX).directExecutor()));
-        List<ManagedChannel> channels =
-                builders.stream().map(ManagedChannelBuilder::build).toList();
+        Endpoints endpoints = new Endpoints(
+                builders.stream().map(ManagedChannelBuilder::build).toList(),
+                builders.stream().map(ManagedChannelBuilder::build).toList(),
+                String.join(",", options.endpoints()),
+                options.group());
         try {
-            return new EtcdStore(
-                    channels, String.join(",", options.endpoints()), options.requestTimeout(), options.group());
+            return new EtcdStore(endpoints, options.requestTimeout(), options.group());
         } catch (RuntimeException unreachable) {
-            channels.forEach(ManagedChannel::shutdownNow);
+            endpoints.close();
             throw unreachable;
         }
     }
@@ -162,7 +168,10 @@ public final class EtcdStore implements LeaseStore {
 
     /** As {@link #on(ManagedChannel)}, in a group of a store with several. */
     public static EtcdStore on(ManagedChannel channel, int group) {
-        return new EtcdStore(List.of(channel), channel.authority(), EtcdOptions.REQUEST_TIMEOUT_DEFAULT, group);
+        return new EtcdStore(
+                new Endpoints(List.of(channel), List.of(channel), channel.authority(), group),
+                EtcdOptions.REQUEST_TIMEOUT_DEFAULT,
+                group);
     }
 
     /**
@@ -218,9 +227,9 @@ public final class EtcdStore implements LeaseStore {
         long beginNanos = System.nanoTime();
         long patienceMillis = Math.max(50, timeoutMillis / endpoints.count());
         for (int asked = 1; ; asked++) {
-            Channel channel = endpoints.current();
+            Link link = endpoints.current(Endpoints.Lane.KEYS);
             try {
-                return greet(channel, patienceMillis, group);
+                return greet(link.channel(), patienceMillis, group);
             } catch (StatusRuntimeException failed) {
                 Status.Code why = failed.getStatus().getCode();
                 String text = failed.getStatus().getDescription();
@@ -239,7 +248,7 @@ public final class EtcdStore implements LeaseStore {
                                     + failed.getStatus().getDescription(),
                             failed);
                 }
-                endpoints.leave(channel);
+                endpoints.leave(link);
                 long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
                 // A slow answer gets more time than a refused connection: this process, too, may just have started.
                 long waitMillis = why == Status.Code.DEADLINE_EXCEEDED
@@ -439,7 +448,7 @@ public final class EtcdStore implements LeaseStore {
         guarantees.requireElectable(ttlMillis);
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setTTL((ttlMillis + 999) / 1_000).build();
-        return translated(unary.ask(LeaseGrpc.getLeaseGrantMethod(), request, StoreMetadata.ttlMillis(ttlMillis)))
+        return translated(ofLeases.ask(LeaseGrpc.getLeaseGrantMethod(), request, StoreMetadata.ttlMillis(ttlMillis)))
                 .thenApply(granted -> {
                     ttlMillisByLease.put(granted.getID(), ttlMillis);
                     requestIds.begin(granted.getID());
@@ -451,7 +460,6 @@ public final class EtcdStore implements LeaseStore {
     public CompletableFuture<Optional<Long>> renew(long leaseId) {
         return keepAlives
                 .renew(leaseId)
-                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
                 .thenApply(seconds -> {
                     if (seconds <= 0) {
                         forget(leaseId);
@@ -469,7 +477,7 @@ public final class EtcdStore implements LeaseStore {
         forget(leaseId);
         LeaseRevokeRequest request =
                 LeaseRevokeRequest.newBuilder().setID(leaseId).build();
-        return unary.ask(LeaseGrpc.getLeaseRevokeMethod(), request, StoreMetadata.none())
+        return ofLeases.ask(LeaseGrpc.getLeaseRevokeMethod(), request, StoreMetadata.none())
                 .<Void>thenApply(revoked -> null)
                 .exceptionally(failure -> {
                     if (isNoSuchLease(failure)) {

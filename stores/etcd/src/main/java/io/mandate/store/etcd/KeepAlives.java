@@ -1,6 +1,5 @@
 package io.mandate.store.etcd;
 
-import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -8,38 +7,50 @@ import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseKeepAliveRequest;
 import io.mandate.etcdapi.LeaseKeepAliveResponse;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renewals, all on one stream. The library decides when they are sent: there is no timer here. If a lease is renewed
- * while its last renewal has no answer, the endpoint counts as failed, and the renewal goes to the next one.
- * Thread-safe.
+ * Renewals, all on one stream. The library decides when they are sent. If a lease is renewed while its last renewal has
+ * no answer, the endpoint counts as failed, and the renewal goes to the next one, or on a new connection. The old
+ * stream stays open for the answers that it owes: the store may only be slow. Thread-safe.
  */
 final class KeepAlives implements AutoCloseable {
+    private record Renewal(long sentNanos, CompletableFuture<Long> answer) {}
+
     private final Endpoints endpoints;
+    private final long timeoutNanos;
+    private final Events events = new Events();
+
+    // Only events use what follows.
     private @Nullable Stream stream;
     private boolean closed;
 
-    KeepAlives(Endpoints endpoints) {
+    KeepAlives(Endpoints endpoints, Duration timeout) {
         this.endpoints = endpoints;
+        this.timeoutNanos = timeout.toNanos();
     }
 
-    /** The time to live in seconds by the store's answer; 0 if there is no such lease. */
+    /** The TTL in seconds by the store's answer; 0 if there is no such lease. Fails after the timeout. */
     CompletableFuture<Long> renew(long leaseId) {
-        return renew(leaseId, Unary.TOKENS_MAX);
+        return renew(leaseId, Unary.TOKENS_MAX, System.nanoTime() + timeoutNanos);
     }
 
     /** A stream ends with the token that it began with; the next one has another. */
-    private CompletableFuture<Long> renew(long leaseId, int tokens) {
-        return send(leaseId)
+    private CompletableFuture<Long> renew(long leaseId, int tokens, long endNanos) {
+        Renewal renewal = new Renewal(System.nanoTime(), new CompletableFuture<>());
+        events.handle(() -> send(leaseId, renewal));
+        return renewal.answer
+                .orTimeout(endNanos - renewal.sentNanos, TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(failure -> tokens > 1 && isTokenRefused(failure)
-                        ? renew(leaseId, tokens - 1)
+                        ? renew(leaseId, tokens - 1, endNanos)
                         : CompletableFuture.failedFuture(failure));
     }
 
@@ -47,59 +58,48 @@ final class KeepAlives implements AutoCloseable {
         return EtcdSecurity.isTokenRefused(Status.fromThrowable(failure).getDescription());
     }
 
-    private synchronized CompletableFuture<Long> send(long leaseId) {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
+    private void send(long leaseId, Renewal renewal) {
         if (closed) {
-            answer.completeExceptionally(endpoints.closedHere());
-            return answer;
+            events.afterwards(() -> renewal.answer.completeExceptionally(endpoints.closedHere()));
+            return;
         }
-        if (stream != null && endpoints.count() > 1 && stream.waitsFor(leaseId)) {
-            stream.abandon();
+        Stream present = stream;
+        if (present != null && present.isGivenUp(leaseId)) {
             stream = null;
+            present.endIfUnused();
         }
         Stream open = stream;
         if (open == null) {
-            open = new Stream(endpoints.current());
+            open = new Stream(endpoints.current(Endpoints.Lane.LEASES));
             stream = open;
             open.open();
         }
-        open.send(leaseId, answer);
-        if (stream != open) {
-            // It failed while it was opened.
-            open.fail(Objects.requireNonNull(open.cause));
-        }
-        return answer;
+        open.send(leaseId, renewal);
     }
 
-    private synchronized void broken(Stream failed, Throwable why) {
-        if (stream == failed) {
-            stream = null;
-        }
-        failed.fail(why);
-    }
-
+    /** The streams end with their channels, and fail what they owe. */
     @Override
-    public synchronized void close() {
-        closed = true;
-        if (stream != null) {
-            stream.abandon();
-        }
+    public void close() {
+        events.handle(() -> closed = true);
     }
 
-    /** Guarded by the object around it; answers are completed under no lock. */
     private final class Stream implements ClientResponseObserver<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
-        private final Channel channel;
-        private final Map<Long, Queue<CompletableFuture<Long>>> waiting = new HashMap<>();
+        private final Link link;
+        private final int connection;
+
+        /** In the order of their answers; also those that have timed out. */
+        private final Map<Long, Queue<Renewal>> waiting = new HashMap<>();
+
         private @Nullable ClientCallStreamObserver<LeaseKeepAliveRequest> requests;
+        private int awaited;
 
-        private @Nullable Throwable cause;
-
-        Stream(Channel channel) {
-            this.channel = channel;
+        Stream(Link link) {
+            this.link = link;
+            this.connection = link.connection();
         }
 
         void open() {
-            LeaseGrpc.newStub(channel)
+            LeaseGrpc.newStub(link.channel())
                     .withInterceptors(StoreMetadata.requiringLeader())
                     .leaseKeepAlive(this);
         }
@@ -109,66 +109,69 @@ final class KeepAlives implements AutoCloseable {
             requests = requestStream;
         }
 
-        boolean waitsFor(long leaseId) {
-            return waiting.containsKey(leaseId);
-        }
-
-        void send(long leaseId, CompletableFuture<Long> answer) {
-            waiting.computeIfAbsent(leaseId, unused -> new ArrayDeque<>()).add(answer);
-            if (requests != null) {
-                requests.onNext(
-                        LeaseKeepAliveRequest.newBuilder().setID(leaseId).build());
+        /** Whether the next renewal of this lease has a better chance on another stream. */
+        boolean isGivenUp(long leaseId) {
+            Queue<Renewal> unanswered = waiting.get(leaseId);
+            if (unanswered != null) {
+                link.failed(unanswered.element().sentNanos);
+                endpoints.leave(link);
             }
+            boolean useless = unanswered != null
+                    && (endpoints.count() > 1 || unanswered.element().answer.isDone());
+            return useless || connection != link.connection();
         }
 
-        void abandon() {
-            endpoints.leave(channel);
-            if (requests != null) {
-                requests.cancel("renewals are without an answer", null);
-            }
+        void send(long leaseId, Renewal renewal) {
+            waiting.computeIfAbsent(leaseId, unused -> new ArrayDeque<>()).add(renewal);
+            awaited++;
+            renewal.answer.whenComplete((seconds, failure) -> events.handle(() -> {
+                awaited--;
+                endIfUnused();
+            }));
+            Objects.requireNonNull(requests)
+                    .onNext(LeaseKeepAliveRequest.newBuilder().setID(leaseId).build());
         }
 
-        void fail(Throwable why) {
-            cause = why;
-            if (!isTokenRefused(why)) {
-                endpoints.leave(channel);
-            }
-            StoreException failure = new StoreException(
-                    "renewals to the store at " + endpoints.name() + " broke off: " + why.getMessage(), why);
-            waiting.values().forEach(answers -> answers.forEach(answer -> answer.completeExceptionally(failure)));
-            waiting.clear();
-        }
-
-        private @Nullable CompletableFuture<Long> answered(long leaseId) {
-            synchronized (KeepAlives.this) {
-                Queue<CompletableFuture<Long>> answers = waiting.get(leaseId);
-                if (answers == null) {
-                    return null;
-                }
-                CompletableFuture<Long> first = answers.poll();
-                if (answers.isEmpty()) {
-                    waiting.remove(leaseId);
-                }
-                return first;
+        void endIfUnused() {
+            if (stream != this && awaited == 0) {
+                Objects.requireNonNull(requests).cancel("renewals go another way", null);
             }
         }
 
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
-            CompletableFuture<Long> answer = answered(response.getID());
-            if (answer != null) {
-                answer.complete(response.getTTL());
-            }
+            link.answered();
+            events.handle(() -> waiting.computeIfPresent(response.getID(), (leaseId, renewals) -> {
+                Renewal first = renewals.remove();
+                events.afterwards(() -> first.answer.complete(response.getTTL()));
+                return renewals.isEmpty() ? null : renewals;
+            }));
         }
 
         @Override
         public void onError(Throwable failure) {
-            broken(this, failure);
+            events.handle(() -> broken(failure));
         }
 
         @Override
         public void onCompleted() {
-            broken(this, new StoreException("the store ended the stream"));
+            onError(new StoreException("the store ended the stream"));
+        }
+
+        private void broken(Throwable why) {
+            if (stream == this) {
+                stream = null;
+                if (!isTokenRefused(why)) {
+                    link.failed(System.nanoTime());
+                    endpoints.leave(link);
+                }
+            }
+            StoreException failure = new StoreException(
+                    "renewals to the store at " + endpoints.name() + " broke off: " + why.getMessage(), why);
+            waiting.values()
+                    .forEach(renewals -> renewals.forEach(
+                            renewal -> events.afterwards(() -> renewal.answer.completeExceptionally(failure))));
+            waiting.clear();
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.mandate.store.etcd;
 
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -29,6 +28,9 @@ final class Unary {
     /** Between attempts, so that a store without a leader is not flooded. */
     static final long RETRY_PAUSE_MILLIS = 25;
 
+    /** Longer pauses than 200 ms would add to the time that a failover takes. */
+    private static final int RETRY_DOUBLINGS_MAX = 3;
+
     /** With how many tokens one request is sent: the last one, a newer one, and one from a login of its own. */
     static final int TOKENS_MAX = 3;
 
@@ -43,10 +45,12 @@ final class Unary {
             Status.Code.RESOURCE_EXHAUSTED);
 
     private final Endpoints endpoints;
+    private final Endpoints.Lane lane;
     private final Duration timeout;
     private final AtomicInteger underWay = new AtomicInteger();
 
-    Unary(Endpoints endpoints, Duration timeout) {
+    Unary(Endpoints endpoints, Endpoints.Lane lane, Duration timeout) {
+        this.lane = lane;
         this.endpoints = endpoints;
         this.timeout = timeout;
     }
@@ -100,12 +104,13 @@ final class Unary {
 
         void next() {
             attempt++;
-            Channel channel = endpoints.current();
-            long leftNanos = endNanos - System.nanoTime();
+            Link link = endpoints.current(lane);
+            long sentNanos = System.nanoTime();
+            long leftNanos = endNanos - sentNanos;
             // A single endpoint gets the whole time, one of several a part.
             long patienceNanos = endpoints.count() == 1 ? leftNanos : Math.min(leftNanos, timeout.toNanos() / 3);
             ClientCall<Q, A> call = ClientInterceptors.intercept(
-                            channel, MetadataUtils.newAttachHeadersInterceptor(metadata.at(attempt)))
+                            link.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata.at(attempt)))
                     .newCall(
                             method,
                             CallOptions.DEFAULT.withDeadlineAfter(Math.max(1, patienceNanos), TimeUnit.NANOSECONDS));
@@ -119,17 +124,18 @@ final class Unary {
 
                 @Override
                 public void onError(Throwable failure) {
-                    failed(channel, Status.fromThrowable(failure));
+                    failed(link, sentNanos, Status.fromThrowable(failure));
                 }
 
                 @Override
                 public void onCompleted() {
+                    link.answered();
                     answer.complete(value);
                 }
             });
         }
 
-        private void failed(Channel channel, Status status) {
+        private void failed(Link link, long sentNanos, Status status) {
             if (endpoints.isClosed()) {
                 answer.completeExceptionally(endpoints.closedHere());
                 return;
@@ -138,18 +144,28 @@ final class Unary {
                 next();
                 return;
             }
-            if (!WORTH_REPEATING.contains(status.getCode())) {
+            if (!WORTH_REPEATING.contains(status.getCode()) && !isOfLearner(status)) {
+                link.answered();
                 answer.completeExceptionally(status.asRuntimeException());
                 return;
             }
-            endpoints.leave(channel);
-            if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_PAUSE_MILLIS) < endNanos) {
-                CompletableFuture.delayedExecutor(RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+            link.failed(sentNanos);
+            endpoints.leave(link);
+            // The pause grows when all endpoints have been tried.
+            long pauseMillis =
+                    Backoff.pauseMillis(RETRY_PAUSE_MILLIS, (attempt - 1) / endpoints.count(), RETRY_DOUBLINGS_MAX);
+            if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis) < endNanos) {
+                CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS)
                         .execute(this::next);
             } else {
                 answer.completeExceptionally(unreachable(status));
             }
         }
+    }
+
+    /** A member of etcd that was removed and added again is a learner at the same address, and refuses most calls. */
+    private static boolean isOfLearner(Status status) {
+        return "etcdserver: rpc not supported for learner".equals(status.getDescription());
     }
 
     private StoreException unreachable(Status status) {

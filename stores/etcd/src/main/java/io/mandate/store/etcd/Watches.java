@@ -1,7 +1,6 @@
 package io.mandate.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Channel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.mandate.election.store.Watch;
@@ -10,12 +9,18 @@ import io.mandate.etcdapi.WatchCreateRequest;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
-import java.util.HashMap;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +32,28 @@ import org.slf4j.LoggerFactory;
  */
 final class Watches implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+
     private static final int WATCHES_MAX = 100_000;
+
+    /**
+     * Watches that the store has not confirmed yet. After an outage all processes create all theirs again, and read the
+     * keys of each: the store gets that work at the pace at which it does it.
+     */
+    static final int CREATING_MAX = 128;
+
     private static final long RETRY_MILLIS_MIN = 50;
     private static final int RETRY_DOUBLINGS = 6;
 
+    /** Until the first answer on a stream. Pings do not notice a connection that was silent from its beginning. */
+    private static final long OPEN_SECONDS_MAX = 10;
+
     private final Endpoints endpoints;
-    private final Map<Long, Watched> watches = new HashMap<>();
+    private final Events events = new Events();
+    private final AtomicLong ids = new AtomicLong();
+    private final Map<Long, Watched> watches = new ConcurrentHashMap<>();
+
+    // Only events use what follows.
     private @Nullable Stream stream;
-    private long ids;
     private int failuresInARow;
     private boolean closed;
 
@@ -45,99 +64,78 @@ final class Watches implements AutoCloseable {
         this.endpoints = endpoints;
     }
 
-    synchronized Watch add(ByteString prefix, ByteString end, Consumer<Set<String>> changed) {
+    Watch add(ByteString prefix, ByteString end, Consumer<Set<String>> changed) {
         if (watches.size() >= WATCHES_MAX) {
             throw new IllegalStateException("more than " + WATCHES_MAX + " watches on the store at " + endpoints.name()
                     + ": close some, or spread them over several stores");
         }
-        long id = ++ids;
-        Watched watched = new Watched(prefix, end, changed);
-        watches.put(id, watched);
-        if (stream == null) {
-            open();
-        } else {
-            stream.create(id, watched);
-        }
-        return () -> remove(id);
+        long id = ids.incrementAndGet();
+        events.handle(() -> {
+            watches.put(id, new Watched(prefix, end, changed));
+            if (stream == null) {
+                open();
+            } else {
+                stream.create(List.of(id));
+            }
+        });
+        return () -> events.handle(() -> {
+            if (watches.remove(id) != null && stream != null) {
+                stream.cancel(id);
+            }
+        });
     }
 
-    private synchronized void remove(long id) {
-        if (watches.remove(id) != null && stream != null) {
-            stream.cancel(id);
-        }
-    }
-
-    private synchronized void open() {
+    private void open() {
         if (closed || stream != null || watches.isEmpty()) {
             return;
         }
-        Stream opened = new Stream(endpoints.current());
+        Stream opened = new Stream(endpoints.current(Endpoints.Lane.KEYS));
         stream = opened;
         opened.open();
-        watches.forEach(opened::create);
+        opened.create(watches.keySet());
     }
 
-    private synchronized void broken(Stream failed, Throwable why) {
-        if (stream != failed || closed) {
-            return;
-        }
-        stream = null;
-        endpoints.leave(failed.channel);
-        long pauseMillis = RETRY_MILLIS_MIN << Math.min(failuresInARow, RETRY_DOUBLINGS);
-        failuresInARow++;
-        LOG.debug("watch-stream-broken store=\"{}\" cause=\"{}\"", endpoints.name(), why.getMessage());
-        CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS).execute(this::open);
-    }
-
-    private synchronized List<Runnable> affected(WatchResponse response) {
-        failuresInARow = 0;
-        Watched watched = watches.get(response.getWatchId());
-        if (watched == null) {
-            return List.of();
-        }
-        if (response.getCanceled()) {
-            // Compacted or refused. A new watch from the present revision is enough.
-            CompletableFuture.delayedExecutor(RETRY_MILLIS_MIN << RETRY_DOUBLINGS, TimeUnit.MILLISECONDS)
-                    .execute(() -> recreate(response.getWatchId()));
-            return List.of();
-        }
-        if (response.getCreated()) {
-            return List.of(() -> watched.changed().accept(Set.of()));
-        }
-        Set<String> keys = response.getEventsList().stream()
-                .map(event -> event.getKv().getKey().toStringUtf8())
-                .collect(Collectors.toSet());
-        return keys.isEmpty() ? List.of() : List.of(() -> watched.changed().accept(keys));
-    }
-
-    private synchronized void recreate(long id) {
-        Watched watched = watches.get(id);
-        if (watched != null && stream != null) {
-            stream.create(id, watched);
-        }
+    private void later(long pauseMillis, Runnable event) {
+        CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS).execute(() -> events.handle(event));
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
-        watches.clear();
-        if (stream != null) {
-            stream.end();
-        }
+    public void close() {
+        events.handle(() -> {
+            closed = true;
+            watches.clear();
+            if (stream != null) {
+                stream.end();
+            }
+        });
     }
 
     private final class Stream implements ClientResponseObserver<WatchRequest, WatchResponse> {
-        private final Channel channel;
+        private final Link link;
+        private final Set<Long> unsent = new LinkedHashSet<>();
+
+        /** A refusal does not name its watch: what is left here when all answers have come was refused. */
+        private final Set<Long> unconfirmed = new HashSet<>();
+
+        private int creating;
+        private boolean hasAnswered;
         private @Nullable ClientCallStreamObserver<WatchRequest> requests;
 
-        Stream(Channel channel) {
-            this.channel = channel;
+        Stream(Link link) {
+            this.link = link;
         }
 
         void open() {
-            WatchGrpc.newStub(channel)
+            long sentNanos = System.nanoTime();
+            WatchGrpc.newStub(link.channel())
                     .withInterceptors(StoreMetadata.requiringLeader())
                     .watch(this);
+            later(TimeUnit.SECONDS.toMillis(OPEN_SECONDS_MAX), () -> {
+                if (stream == this && !hasAnswered) {
+                    link.failed(sentNanos);
+                    end();
+                }
+            });
         }
 
         @Override
@@ -145,50 +143,116 @@ final class Watches implements AutoCloseable {
             requests = requestStream;
         }
 
-        void create(long id, Watched watched) {
-            send(WatchRequest.newBuilder()
-                    .setCreateRequest(WatchCreateRequest.newBuilder()
-                            .setKey(watched.prefix())
-                            .setRangeEnd(watched.end())
-                            .setWatchId(id))
-                    .build());
-        }
-
-        void cancel(long id) {
-            send(WatchRequest.newBuilder()
-                    .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
-                    .build());
-        }
-
-        private void send(WatchRequest request) {
-            if (requests != null) {
-                requests.onNext(request);
+        void create(Collection<Long> watchIds) {
+            unsent.addAll(watchIds);
+            for (Iterator<Long> next = unsent.iterator(); next.hasNext() && creating < CREATING_MAX; next.remove()) {
+                long id = next.next();
+                Watched watched = watches.get(id);
+                if (watched != null) {
+                    creating++;
+                    unconfirmed.add(id);
+                    send(WatchRequest.newBuilder()
+                            .setCreateRequest(WatchCreateRequest.newBuilder()
+                                    .setKey(watched.prefix())
+                                    .setRangeEnd(watched.end())
+                                    .setWatchId(id)));
+                }
             }
         }
 
+        /** After a refusal or a compaction. A new watch from the present revision is enough. */
+        private void createLater(List<Long> watchIds) {
+            later(Backoff.pauseMillis(RETRY_MILLIS_MIN, RETRY_DOUBLINGS, RETRY_DOUBLINGS), () -> {
+                if (stream == this) {
+                    create(watchIds);
+                }
+            });
+        }
+
+        void cancel(long id) {
+            if (!unsent.remove(id)) {
+                send(WatchRequest.newBuilder()
+                        .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
+            }
+        }
+
+        private void send(WatchRequest.Builder request) {
+            Objects.requireNonNull(requests).onNext(request.build());
+        }
+
+        /** Ends the stream, and opens the next one after a pause. */
         void end() {
-            if (requests != null) {
-                requests.cancel("closed", null);
+            Objects.requireNonNull(requests).cancel("closed", null);
+            broken("it was ended here");
+        }
+
+        private void broken(@Nullable String cause) {
+            if (stream != this) {
+                return;
+            }
+            stream = null;
+            if (!closed) {
+                endpoints.leave(link);
+                LOG.debug("watch-stream-broken store=\"{}\" cause=\"{}\"", endpoints.name(), cause);
+                later(Backoff.pauseMillis(RETRY_MILLIS_MIN, failuresInARow++, RETRY_DOUBLINGS), Watches.this::open);
+            }
+        }
+
+        private void receive(WatchResponse response) {
+            if (stream != this) {
+                return;
+            }
+            if (response.getCanceled() && EtcdSecurity.isTokenRefused(response.getCancelReason())) {
+                end(); // the next stream has another token
+                return;
+            }
+            hasAnswered = true;
+            failuresInARow = 0;
+            if (response.getCreated()) {
+                answeredCreation(response.getWatchId());
+            }
+            Watched watched = watches.get(response.getWatchId());
+            if (watched == null) {
+                return;
+            }
+            Set<String> keys = response.getEventsList().stream()
+                    .map(event -> event.getKv().getKey().toStringUtf8())
+                    .collect(Collectors.toSet());
+            if (response.getCanceled()) {
+                createLater(List.of(response.getWatchId()));
+            } else if (response.getCreated() || !keys.isEmpty()) {
+                events.afterwards(() -> watched.changed().accept(keys));
+            }
+        }
+
+        private void answeredCreation(long id) {
+            creating--;
+            unconfirmed.remove(id);
+            create(List.of());
+            if (creating == 0 && !unconfirmed.isEmpty()) {
+                createLater(List.copyOf(unconfirmed));
+                unconfirmed.clear();
             }
         }
 
         @Override
         public void onNext(WatchResponse response) {
-            if (response.getCanceled() && EtcdSecurity.isTokenRefused(response.getCancelReason())) {
-                end(); // the next stream has another token
-                return;
-            }
-            affected(response).forEach(Runnable::run);
+            events.handle(() -> receive(response));
         }
 
         @Override
         public void onError(Throwable failure) {
-            broken(this, failure);
+            events.handle(() -> {
+                if (stream == this) {
+                    link.failed(System.nanoTime());
+                }
+                broken(failure.getMessage());
+            });
         }
 
         @Override
         public void onCompleted() {
-            broken(this, new IllegalStateException("the store ended the stream"));
+            events.handle(() -> broken("the store ended the stream"));
         }
     }
 }

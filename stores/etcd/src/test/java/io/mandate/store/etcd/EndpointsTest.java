@@ -16,8 +16,10 @@ import io.mandate.etcdapi.MemberListResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -71,8 +73,8 @@ class EndpointsTest {
     @Test
     void whoIsGoneToIsConnectedToAtOnceHoweverLongItWasAway() {
         Away only = new Away();
-        try (Endpoints endpoints = new Endpoints(List.of(only), "away", 0)) {
-            endpoints.leave(endpoints.current());
+        try (Endpoints endpoints = new Endpoints(List.of(only), List.of(only), "away", 0)) {
+            endpoints.leave(endpoints.current(Endpoints.Lane.KEYS));
             assertThat(only.reconnects).isEqualTo(1);
         }
     }
@@ -80,14 +82,42 @@ class EndpointsTest {
     @Test
     void whoFailsAgainAndAgainIsNotBotheredEachTime() {
         Away only = new Away();
-        try (Endpoints endpoints = new Endpoints(List.of(only), "away", 0)) {
+        try (Endpoints endpoints = new Endpoints(List.of(only), List.of(only), "away", 0)) {
             long beginNanos = System.nanoTime();
             for (int i = 0; i < 1_000; i++) {
-                endpoints.leave(endpoints.current());
+                endpoints.leave(endpoints.current(Endpoints.Lane.KEYS));
             }
             long quarters = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos) / 250;
             assertThat((long) only.reconnects).isBetween(1L, 2 + quarters);
         }
+    }
+
+    @Test
+    void aConnectionIsKeptWhileOtherRequestsAreAnswered() {
+        AtomicLong nanos = new AtomicLong();
+        Link link = new Link(0, new Away(), 0, nanos::get);
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        link.answered();
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+
+        link.failed(1);
+
+        assertThat(link.connection()).isZero();
+    }
+
+    @Test
+    void eachNewConnectionThatOnlyFailsIsGivenTwiceTheTime() {
+        AtomicLong nanos = new AtomicLong();
+        Link link = new Link(0, new Away(), 0, nanos::get);
+        List<Long> replacedMillis = new ArrayList<>();
+        for (long millis = 100; millis < 5_000; millis += 100) {
+            nanos.set(TimeUnit.MILLISECONDS.toNanos(millis));
+            link.failed(nanos.get());
+            if (link.connection() > replacedMillis.size()) {
+                replacedMillis.add(millis);
+            }
+        }
+        assertThat(replacedMillis).containsExactly(600L, 1_700L, 3_800L);
     }
 
     @Test
