@@ -62,7 +62,9 @@ public final class DistributedLock implements AutoCloseable {
     }
 
     /**
-     * Waits for the lock, but no longer than this; empty if it could not be acquired in time.
+     * Waits for the lock, but no longer than this; empty if it could not be acquired in time. On a store without
+     * leases, the lease of a dead holder ends a TTL after this process first saw it, also if the timeout is shorter: a
+     * later call then acquires the lock.
      *
      * @param timeout includes the store's answers; zero or less is {@link #tryAcquire()}, which waits for them
      * @throws InterruptedException as {@link #acquire}
@@ -78,7 +80,10 @@ public final class DistributedLock implements AutoCloseable {
     }
 
     /**
-     * Acquires the lock if no other holds it or waits for it; empty otherwise. Waits for the store's answer only.
+     * Acquires the lock if no other holds it or waits for it; empty otherwise. Waits for the store's answers.
+     *
+     * <p>On a store without leases, a holder that has missed its renewals is observed first, until it renews or its
+     * lease may be ended. So the first call after a holder's death takes up to a TTL, and acquires the lock.
      *
      * @throws InterruptedException as {@link #acquire}
      * @throws CandidateClosedException as {@link #acquire}
@@ -155,7 +160,7 @@ public final class DistributedLock implements AutoCloseable {
     /**
      * Ends all waiting for the lock by this object, and gives the lease back; if the lock is held, when it is unlocked.
      * A lock whose handle was not taken out of its future is unlocked. Waits for the store, not for holders of the
-     * lock. Harmless when repeated.
+     * lock; after an attempt that gave up on a dead holder, also until its lease has ended. Harmless when repeated.
      */
     @Override
     public void close() {

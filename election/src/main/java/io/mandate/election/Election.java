@@ -167,14 +167,18 @@ public final class Election implements AutoCloseable {
         return driver.resign();
     }
 
-    /** The present leader, by a linearizable read; empty if there is none. Also answers after {@link #close}. */
+    /**
+     * The present leader, by a linearizable read; empty if there is none. Also answers after {@link #close}. On a store
+     * without leases, a leader that has missed its renewals is observed first, which takes up to its TTL.
+     */
     public CompletableFuture<Optional<Leader>> leader() {
         return driver.leader();
     }
 
     /**
      * The names of the candidates, the leader first and the others in the order in which they will lead; at most
-     * {@value LeaseStore#LIST_MAX}. Also answers after {@link #close}.
+     * {@value LeaseStore#LIST_MAX}. Also answers after {@link #close}. Waits as {@link #leader} does; the lease of a
+     * candidate that died while it waited lasts five TTLs.
      */
     public CompletableFuture<List<String>> candidates() {
         return driver.candidates();

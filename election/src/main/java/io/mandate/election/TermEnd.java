@@ -11,8 +11,8 @@ public enum TermEnd {
     /** The deadline passed while this process or its machine was paused. */
     PAUSED,
     /**
-     * The lease ended in the store before the deadline: it was revoked, or the clocks differ by more than the drift
-     * bound.
+     * The lease ended before the deadline: it was revoked, or the clocks differ by more than the drift bound. The
+     * library revokes it itself after a defect on its loop.
      */
     REVOKED,
     /** A later term may have begun: the candidate's key was deleted, or a guard has seen a larger token. */

@@ -107,7 +107,7 @@ class ArchitectureTest {
             .whereLayer("history")
             .mayOnlyAccessLayers("queue", "checked stores", "store", "work", "time", "values")
             .whereLayer("candidacy")
-            .mayOnlyAccessLayers("queue", "store", "time", "values")
+            .mayOnlyAccessLayers("session", "queue", "store", "time", "values")
             .whereLayer("session")
             .mayOnlyAccessLayers("time", "values")
             .whereLayer("schedule")

@@ -3,8 +3,8 @@ package io.mandate.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.internal.history.TermHistory;
-import io.mandate.election.internal.store.BatchingStore;
 import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.internal.store.Lanes;
 import io.mandate.election.partition.PartitionAdmin;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionRouter;
@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -246,14 +247,17 @@ class UnrulyStoreTest {
     /** Otherwise the callers without an answer would wait for ever. */
     @Test
     void aBatchThatIsAnsweredInPartFailsForAll() {
-        BatchingStore gathering = new BatchingStore(
-                new ForwardingStore(simulated.client(process)) {
-                    @Override
-                    public CompletionStage<List<Optional<Entry>>> readAll(List<String> keys) {
-                        return inner.readAll(keys.subList(0, 1));
-                    }
-                },
-                process);
+        LeaseStore gathering = new Lanes(
+                        new ForwardingStore(simulated.client(process)) {
+                            @Override
+                            public CompletionStage<List<Optional<Entry>>> readAll(List<String> keys) {
+                                return inner.readAll(keys.subList(0, 1));
+                            }
+                        },
+                        process,
+                        2_000,
+                        new SplittableRandom(1))
+                .campaigns();
         List<CompletableFuture<Optional<Entry>>> reads = new ArrayList<>();
         process.execute(() ->
                 List.of("a", "b").forEach(key -> reads.add(gathering.read(key).toCompletableFuture())));

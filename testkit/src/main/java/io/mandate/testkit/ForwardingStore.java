@@ -63,6 +63,11 @@ public class ForwardingStore implements LeaseStore {
     }
 
     @Override
+    public CompletionStage<Boolean> endIfAbandoned(long leaseId) {
+        return inner.endIfAbandoned(leaseId);
+    }
+
+    @Override
     public Watch watch(String prefix, Runnable changed) {
         return inner.watch(prefix, changed);
     }

@@ -47,7 +47,8 @@ public final class LockCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "How long to wait for the lock; 0s: do not wait (default: for ever).")
+            description = "How long to wait for the lock; 0s: do not wait (default: for ever). On a store without "
+                    + "leases, finding out that a holder is dead takes up to its TTL in addition.")
     private @Nullable Duration patience;
 
     @Option(

@@ -3,6 +3,7 @@ package io.mandate.election.partition;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
@@ -10,6 +11,7 @@ import io.mandate.election.store.LeaseStore;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +28,11 @@ final class MemberRegistration {
         void unregistered();
     }
 
-    private static final long RETRY_NANOS = 200_000_000;
+    private static final Backoff RETRIES = new Backoff(200_000_000, 2_000_000_000);
 
     private final LeaseStore store;
     private final Scheduler loop;
+    private final RandomGenerator random;
     private final String name;
     private final Election election;
     private final MemberErrors errors;
@@ -38,12 +41,14 @@ final class MemberRegistration {
     private @Nullable Leadership leadership;
     private boolean registered;
     private boolean writing;
+    private int failuresInARow;
     private boolean closed;
 
     /** @param name of the election, which {@code election} has joined */
     MemberRegistration(
             LeaseStore store,
             Scheduler loop,
+            RandomGenerator random,
             String name,
             Election election,
             MemberRecord record,
@@ -51,6 +56,7 @@ final class MemberRegistration {
             Listener listener) {
         this.store = store;
         this.loop = loop;
+        this.random = random;
         this.name = name;
         this.election = election;
         this.record = record;
@@ -121,8 +127,11 @@ final class MemberRegistration {
                         errors.logUnlessStoreFailed("registration-failed", failure);
                     }
                     if (led == leadership && !Boolean.TRUE.equals(done)) {
-                        loop.schedule(RETRY_NANOS, this::write);
-                    } else if (led != leadership || !written.equals(record)) {
+                        loop.schedule(RETRIES.delayNanos(failuresInARow++, random), this::write);
+                        return;
+                    }
+                    failuresInARow = 0;
+                    if (led != leadership || !written.equals(record)) {
                         write();
                     } else if (!registered) {
                         registered = true;

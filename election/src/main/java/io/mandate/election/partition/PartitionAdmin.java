@@ -52,7 +52,9 @@ public final class PartitionAdmin {
     }
 
     private CompletableFuture<WorkloadState> state(boolean since) {
-        return reader.read()
+        // A member has one lease for its name and its partitions.
+        return ElectionQueue.living(store, () -> store.list(keys.members(), LeaseStore.LIST_MAX), members -> members)
+                .thenCompose(living -> reader.read())
                 .thenCompose(read -> {
                     int partitions = read.plan().map(Plan::partitions).orElse(0);
                     return owners(partitions)

@@ -3,6 +3,7 @@ package io.mandate.election.partition;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.internal.driver.MachineDriver;
+import io.mandate.election.internal.driver.Mailbox;
 import io.mandate.election.internal.driver.Participant;
 import io.mandate.election.internal.membership.Membership;
 import io.mandate.election.internal.membership.MembershipEffect;
@@ -21,6 +22,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,8 +67,9 @@ public final class PartitionMembership implements AutoCloseable {
         Election nameElection =
                 options.election(store, runtime, name).historyLength(0).join();
         this.loop = options.runtime().openLoop("mandate-partitions-" + keys.workload());
-        this.registration =
-                new MemberRegistration(store, loop, name, nameElection, options.record(), errors, new Registered());
+        RandomGenerator random = new SplittableRandom(options.runtime().seed());
+        this.registration = new MemberRegistration(
+                store, loop, random, name, nameElection, options.record(), errors, new Registered());
         this.elections = new PartitionElections(
                 options,
                 campaigns,
@@ -74,10 +77,10 @@ public final class PartitionMembership implements AutoCloseable {
                 loop,
                 election -> options.election(store, runtime, election),
                 (partition, early) -> on(new MembershipEvent.PartitionReleased(partition, early)));
-        Membership membership = new Membership(
-                options.decisions(store), new SplittableRandom(options.runtime().seed()));
+        Membership membership = new Membership(options.decisions(store), random);
         MembershipEffect.Handler effects = new Effects();
-        this.driver = new MachineDriver<>(loop, loop::now, membership::on, effect -> effect.accept(effects));
+        this.driver = new MachineDriver<>(
+                loop, new Mailbox(), membership::on, new MembershipEvent.Tick(), effect -> effect.accept(effects));
         this.participant =
                 new Participant("workload " + keys.workload(), true, this::closeAsync, threads::requireOtherThread);
     }
@@ -156,7 +159,7 @@ public final class PartitionMembership implements AutoCloseable {
 
         @Override
         public void wakeAt(MembershipEffect.WakeAt effect) {
-            driver.wakeAt(effect.when(), () -> on(new MembershipEvent.Tick()));
+            driver.wakeAt(effect.when());
         }
     }
 

@@ -4,6 +4,7 @@ import io.mandate.election.internal.driver.Participant;
 import io.mandate.election.internal.driver.RuntimeDriver;
 import io.mandate.election.internal.plan.PartitionHash;
 import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -13,10 +14,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +36,14 @@ public final class PartitionRouter implements AutoCloseable {
     /** In a store whose watches do not cover the directories of the partitions. */
     private static final long POLL_NANOS_OF_EMULATED_LEASES = 2_000_000_000L;
 
-    private static final long RETRY_NANOS = 200_000_000;
+    private static final Backoff RETRIES = new Backoff(200_000_000, 2_000_000_000);
 
     private final LeaseStore store;
     private final WorkloadKeys keys;
     private final int partitions;
     private final WorkloadReader reader;
     private final Scheduler loop;
+    private final RandomGenerator random;
     private final RuntimeDriver runtime;
     private final Participant participant;
     private final AtomicReferenceArray<@Nullable Entry> owners;
@@ -47,7 +51,7 @@ public final class PartitionRouter implements AutoCloseable {
     private final Watch watch;
     private final BitSet stale = new BitSet();
     private boolean reading;
-    private boolean unanswered;
+    private int failuresInARow;
     private boolean membersStale = true;
     private volatile Map<String, MemberRecord> members = Map.of();
     private volatile boolean closed;
@@ -59,6 +63,7 @@ public final class PartitionRouter implements AutoCloseable {
         this.reader = new WorkloadReader(store, keys);
         this.owners = new AtomicReferenceArray<>(partitions);
         this.runtime = runtime;
+        this.random = new SplittableRandom(runtime.seed());
         this.loop = runtime.openLoop("mandate-router-" + keys.workload());
         this.watch = store.watchKeys(keys.workload() + "/", changed -> loop.execute(() -> changed(changed)));
         loop.execute(this::poll);
@@ -122,26 +127,30 @@ public final class PartitionRouter implements AutoCloseable {
     private <A> void read(CompletionStage<A> answer, Consumer<A> handler, Runnable failed) {
         reading = true;
         answer.whenComplete((value, failure) -> loop.execute(() -> {
-            reading = false;
             logOutage(failure);
             if (failure == null) {
+                failuresInARow = 0;
+                reading = false;
                 handler.accept(value);
                 readNext();
             } else {
                 failed.run();
-                loop.schedule(RETRY_NANOS, this::readNext);
+                // No change and no poll cuts the pause short.
+                loop.schedule(RETRIES.delayNanos(failuresInARow++, random), () -> {
+                    reading = false;
+                    readNext();
+                });
             }
         }));
     }
 
     /** Logs once for each outage, in which the owners may be out of date. */
     private void logOutage(@Nullable Throwable failure) {
-        if (failure != null && !unanswered) {
+        if (failure != null && failuresInARow == 0) {
             LOG.warn("router-unanswered workload={} cause=\"{}\"", keys.workload(), failure.getMessage());
-        } else if (failure == null && unanswered) {
+        } else if (failure == null && failuresInARow > 0) {
             LOG.info("router-answered workload={}", keys.workload());
         }
-        unanswered = failure != null;
     }
 
     private CompletionStage<List<Optional<Entry>>> owners(List<Integer> some) {

@@ -2,6 +2,7 @@ package io.mandate.election.store;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -86,6 +87,23 @@ public interface LeaseStore extends AutoCloseable {
 
     /** Ends a lease with its keys; harmless if it has ended. */
     CompletionStage<Void> revoke(long leaseId);
+
+    /**
+     * Ends a lease whose holder has stopped renewing it. Where {@linkplain StoreGuarantees.Expiry#OBSERVER observers}
+     * end leases, the keys of a dead holder stay until one client has observed its lease for as long as it lasts. A
+     * caller that would leave before that calls this method for the lease of a key that it has read, and reads again if
+     * the answer is true.
+     *
+     * <p>The answer comes at once if the lease seems to have been renewed in time. Otherwise it comes when the lease is
+     * renewed or has ended, so it may take as long as the lease lasts. A store that wraps another one must forward this
+     * method.
+     *
+     * @return true if the lease has ended; false if it lives, or if the store ends leases by itself
+     * @since 0.2
+     */
+    default CompletionStage<Boolean> endIfAbandoned(long leaseId) {
+        return CompletableFuture.completedFuture(false);
+    }
 
     /**
      * Calls back when keys that begin with a prefix, and that {@link #list} returns, may have changed. Also calls back

@@ -4,6 +4,7 @@ import io.mandate.election.internal.candidacy.Candidacy;
 import io.mandate.election.internal.candidacy.CandidacyEffect;
 import io.mandate.election.internal.candidacy.CandidacyEvent;
 import io.mandate.election.internal.candidacy.CandidacyOptions;
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.session.Session;
 import io.mandate.election.internal.session.SessionEffect;
 import io.mandate.election.internal.session.SessionEvent;
@@ -26,6 +27,7 @@ import java.util.regex.Pattern;
  */
 final class TranscriptHost {
     private static final long ANSWER_MILLIS = 10;
+    private static final long TIMEOUT_MILLIS = 500;
     private static final long TTL_MILLIS = 3_000;
     private static final Pattern DEADLINE = Pattern.compile("Deadline\\[onMonotonicNanos=(\\d+), onWallNanos=\\d+]");
     private static final Pattern ENTRY =
@@ -52,8 +54,7 @@ final class TranscriptHost {
         this.log = log;
         SplittableRandom random = new SplittableRandom(number);
         this.session = new Session(SessionOptions.of(Duration.ofMillis(TTL_MILLIS), 0.01), random);
-        this.candidacy = new Candidacy(
-                new CandidacyOptions("billing", number, priority, 10_000 * 1_000_000L, 500 * 1_000_000L), random);
+        this.candidacy = new Candidacy(new CandidacyOptions("billing", number, priority, 10_000 * 1_000_000L), random);
         store.watch(key -> time.plan(
                 ANSWER_MILLIS,
                 () -> receive(() -> {
@@ -200,7 +201,8 @@ final class TranscriptHost {
 
         @Override
         public void began(SessionEffect.Began effect) {
-            candidate(new CandidacyEvent.LeaseBegan(effect.leaseId()));
+            candidate(new CandidacyEvent.LeaseBegan(
+                    new HeldLease(effect.leaseId(), effect.deadline(), time.now(), Long.MAX_VALUE)));
         }
 
         @Override
@@ -239,7 +241,7 @@ final class TranscriptHost {
     private final class CandidateEffects implements CandidacyEffect.Handler {
         @Override
         public void enter(CandidacyEffect.Enter effect) {
-            send("Enter", () -> {
+            ask("Enter", effect.attempt(), () -> {
                 CandidacyEvent answer = store.create(effect.key(), name, effect.leaseId())
                         .<CandidacyEvent>map(creation -> new CandidacyEvent.Entered(effect.attempt(), creation))
                         .orElseGet(() -> new CandidacyEvent.Failed(effect.attempt()));
@@ -249,7 +251,7 @@ final class TranscriptHost {
 
         @Override
         public void look(CandidacyEffect.Look effect) {
-            send("Look", () -> {
+            ask("Look", effect.attempt(), () -> {
                 CandidacyEvent answer = new CandidacyEvent.Looked(effect.attempt(), store.list());
                 return () -> candidate(answer);
             });
@@ -257,11 +259,33 @@ final class TranscriptHost {
 
         @Override
         public void remove(CandidacyEffect.Remove effect) {
-            send("Remove", () -> {
+            ask("Remove", effect.attempt(), () -> {
                 store.delete(effect.key(), effect.creation());
                 return () -> candidate(new CandidacyEvent.Removed(effect.attempt()));
             });
         }
+
+        /** As the driver, which fails a request that is not answered in time. */
+        private void ask(String request, long attempt, Supplier<Runnable> effect) {
+            boolean[] answered = {false};
+            send(request, () -> {
+                Runnable answer = effect.get();
+                return () -> {
+                    answered[0] = true;
+                    answer.run();
+                };
+            });
+            time.plan(
+                    TIMEOUT_MILLIS,
+                    () -> receiveTick(() -> {
+                        if (!answered[0]) {
+                            candidate(new CandidacyEvent.Failed(attempt));
+                        }
+                    }));
+        }
+
+        @Override
+        public void withdraw(CandidacyEffect.Withdraw effect) {}
 
         @Override
         public void watch(CandidacyEffect.Watch effect) {

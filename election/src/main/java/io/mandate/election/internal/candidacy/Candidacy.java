@@ -1,7 +1,9 @@
 package io.mandate.election.internal.candidacy;
 
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.candidacy.CandidacyEffect.Look.Purpose;
 import io.mandate.election.internal.queue.CandidateKeys;
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings a candidate to the head of an election's queue and out of it again. Pure: events in, effects out, no clock,
@@ -29,6 +32,8 @@ import java.util.random.RandomGenerator;
  *   <tr><td>Absent</td><td>lease began</td><td>Entering</td><td>enter</td></tr>
  *   <tr><td>Absent</td><td>resign</td><td>Out</td><td>left</td></tr>
  *   <tr><td>Entering</td><td>entered</td><td>Waiting, or Leaving if resigned meanwhile</td><td>look</td></tr>
+ *   <tr><td>Entering</td><td>resign, after one request</td><td>Entering</td><td>withdraw</td></tr>
+ *   <tr><td>Entering</td><td>withdrawn</td><td>again</td><td></td></tr>
  *   <tr><td>Waiting</td><td>looked: first</td><td>Leading</td><td>begin term; watch own key</td></tr>
  *   <tr><td>Waiting</td><td>looked: first, one of higher priority waits</td><td>Leaving</td><td>remove</td></tr>
  *   <tr><td>Waiting</td><td>looked: not first</td><td>Waiting, or Leaving if it is not to wait</td><td>watch the one
@@ -51,7 +56,7 @@ import java.util.random.RandomGenerator;
  *   <tr><td>Entering, Waiting, Leaving</td><td>lease ended</td><td>again</td><td></td></tr>
  * </table>
  *
- * Other events change nothing. Requests without an answer are sent again: each can be repeated without harm.
+ * Other events change nothing. Failed requests are sent again: each can be repeated without harm.
  *
  * <p>One look is enough to lead: keys that were created earlier and are deleted never come back, and the candidate's
  * own key stays while the lease lives. So an old answer still holds if the lease does, and the session knows that
@@ -65,9 +70,6 @@ import java.util.random.RandomGenerator;
  * and every look removes keys of its own that it does not know.
  */
 public final class Candidacy {
-    /** The attempt of removals of stray keys, whose answers are not awaited. */
-    private static final long STRAY_ATTEMPT = 0;
-
     private sealed interface State {
         record Out() implements State {}
 
@@ -75,7 +77,7 @@ public final class Candidacy {
         record Absent() implements State {}
 
         /** The key is requested. */
-        record Entering(String key) implements State {}
+        record Entering(String key, HeldLease lease) implements State {}
 
         record Waiting(QueueEntry entry) implements State {}
 
@@ -135,8 +137,8 @@ public final class Candidacy {
     private boolean wanted;
     /** Whether it waits behind other candidates. */
     private boolean waits;
-    /** The lease of the process; 0 for none. */
-    private long leaseId;
+    /** The lease of the process; null for none. */
+    private @Nullable HeldLease lease;
 
     private long entries;
     /** How often the last key was requested: more than one request may leave a stray key. */
@@ -230,6 +232,8 @@ public final class Candidacy {
             wanted = false;
             if (state instanceof State.Absent) {
                 again();
+            } else if (state instanceof State.Entering && enterRequests == 1 && requests.isPending()) {
+                effects.add(new CandidacyEffect.Withdraw());
             } else if (state instanceof State.Waiting waiting) {
                 ask(new State.Leaving(waiting.entry), now);
             } else if (state instanceof State.Leading leading) {
@@ -239,15 +243,18 @@ public final class Candidacy {
 
         @Override
         public void leaseBegan(CandidacyEvent.LeaseBegan event) {
-            leaseId = event.leaseId();
+            if (lease != null) {
+                throw new AssertionError("a lease begins while " + Long.toHexString(lease.id()) + " has not ended");
+            }
+            lease = event.lease();
             if (state instanceof State.Absent) {
-                enter();
+                enter(event.lease());
             }
         }
 
         @Override
         public void leaseEnded(CandidacyEvent.LeaseEnded event) {
-            leaseId = 0;
+            lease = null;
             Optional<QueueEntry> led = ledEntry();
             if (led.isPresent()) {
                 endTerm(led.get(), event.why(), Optional.empty());
@@ -265,7 +272,7 @@ public final class Candidacy {
         @Override
         public void entered(CandidacyEvent.Entered event) {
             if (state instanceof State.Entering entering && requests.counts(event.attempt())) {
-                QueueEntry entry = new QueueEntry(entering.key, event.creation());
+                QueueEntry entry = new QueueEntry(entering.key, event.creation(), entering.lease);
                 ask(wanted ? new State.Waiting(entry) : new State.Leaving(entry), now);
             }
         }
@@ -299,7 +306,7 @@ public final class Candidacy {
             } else if (index == 0 && !hasPreferred(candidates)) {
                 transition(new State.Leading(entry));
                 effects.add(new CandidacyEffect.Watch(entry.key()));
-                effects.add(new CandidacyEffect.BeginTerm(entry.creation()));
+                effects.add(new CandidacyEffect.BeginTerm(entry.creation(), entry.lease()));
             } else if (index == 0) {
                 ask(new State.Leaving(entry), now);
             } else if (index > 0 && waits) {
@@ -325,15 +332,16 @@ public final class Candidacy {
 
         /** Keys of this candidate that it does not know: abandoned requests that took effect later. */
         private void removeStrayKeys(List<Entry> entries) {
-            if (leaseId == 0) {
+            if (lease == null) {
                 return;
             }
-            String own = options.own(leaseId);
+            String own = options.own(lease.id());
             for (Entry entry : entries) {
                 boolean isOwn =
                         entry.key().startsWith(own) && CandidateKeys.canBeCandidate(options.election(), entry.key());
                 if (isOwn && !entry.key().equals(ownKey())) {
-                    effects.add(new CandidacyEffect.Remove(STRAY_ATTEMPT, entry.key(), entry.creation()));
+                    effects.add(
+                            new CandidacyEffect.Remove(CandidacyEffect.STRAY_ATTEMPT, entry.key(), entry.creation()));
                 }
             }
         }
@@ -414,11 +422,18 @@ public final class Candidacy {
 
         @Override
         public void failed(CandidacyEvent.Failed event) {
-            if (event.attempt() != STRAY_ATTEMPT) {
+            if (event.attempt() != CandidacyEffect.STRAY_ATTEMPT) {
                 requests.failed(event.attempt(), now);
             } else if (state instanceof State.Out || state instanceof State.Draining) {
                 // Without polls in these states, one more look is needed.
                 requests.at(requests.nextPoll(now));
+            }
+        }
+
+        @Override
+        public void withdrawn(CandidacyEvent.Withdrawn event) {
+            if (state instanceof State.Entering) {
+                again();
             }
         }
 
@@ -439,17 +454,17 @@ public final class Candidacy {
                 rest(new State.Out());
                 effects.add(new CandidacyEffect.Unwatch());
                 effects.add(new CandidacyEffect.Left());
-            } else if (leaseId == 0) {
+            } else if (lease == null) {
                 rest(new State.Absent());
             } else {
-                enter();
+                enter(lease);
             }
         }
 
-        private void enter() {
+        private void enter(HeldLease on) {
             entries++;
             enterRequests = 0;
-            ask(new State.Entering(options.key(leaseId, entries)), now);
+            ask(new State.Entering(options.key(on.id(), entries), on), now);
         }
 
         /** Also says when the next request is due. */
@@ -461,13 +476,15 @@ public final class Candidacy {
         private CandidacyEffect request(long attempt) {
             if (state instanceof State.Entering entering) {
                 enterRequests++;
-                return new CandidacyEffect.Enter(attempt, entering.key, leaseId);
+                return new CandidacyEffect.Enter(attempt, entering.key, entering.lease.id());
             } else if (state instanceof State.Leaving leaving) {
                 return new CandidacyEffect.Remove(attempt, leaving.entry.key(), leaving.entry.creation());
             } else if (state instanceof State.Yielding yielding) {
                 return new CandidacyEffect.Remove(attempt, yielding.entry.key(), yielding.entry.creation());
+            } else if (state instanceof State.Waiting) {
+                return new CandidacyEffect.Look(attempt, waits ? Purpose.WAIT : Purpose.TRY);
             }
-            return new CandidacyEffect.Look(attempt);
+            return new CandidacyEffect.Look(attempt, Purpose.CHECK);
         }
     }
 }

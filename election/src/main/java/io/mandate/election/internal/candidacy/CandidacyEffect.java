@@ -1,10 +1,14 @@
 package io.mandate.election.internal.candidacy;
 
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
 
 /** An output of a candidacy, to be executed in order. */
 public sealed interface CandidacyEffect {
+    /** The attempt of removals of stray keys, whose answers are not awaited. */
+    long STRAY_ATTEMPT = 0;
+
     /** Calls the handler's method of this effect. */
     void accept(Handler handler);
 
@@ -15,6 +19,8 @@ public sealed interface CandidacyEffect {
         void look(Look effect);
 
         void remove(Remove effect);
+
+        void withdraw(Withdraw effect);
 
         void watch(Watch effect);
 
@@ -40,7 +46,17 @@ public sealed interface CandidacyEffect {
     }
 
     /** List the election's keys. */
-    record Look(long attempt) implements CandidacyEffect {
+    record Look(long attempt, Purpose purpose) implements CandidacyEffect {
+        /** What depends on the answer. */
+        public enum Purpose {
+            /** Whether a candidate that waits leads now. */
+            WAIT,
+            /** Whether a candidate that does not wait leads: there is no second look, so no dead leader may count. */
+            TRY,
+            /** Whether all is as it was: the request may yield to others. */
+            CHECK
+        }
+
         @Override
         public void accept(Handler handler) {
             handler.look(this);
@@ -52,6 +68,14 @@ public sealed interface CandidacyEffect {
         @Override
         public void accept(Handler handler) {
             handler.remove(this);
+        }
+    }
+
+    /** Drop the last request if it has not been sent yet, and then report {@link CandidacyEvent.Withdrawn}. */
+    record Withdraw() implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.withdraw(this);
         }
     }
 
@@ -71,8 +95,8 @@ public sealed interface CandidacyEffect {
         }
     }
 
-    /** The candidate leads: run its work. */
-    record BeginTerm(long token) implements CandidacyEffect {
+    /** The candidate leads, for as long as the lease of its key lasts: run its work. */
+    record BeginTerm(long token, HeldLease lease) implements CandidacyEffect {
         @Override
         public void accept(Handler handler) {
             handler.beginTerm(this);

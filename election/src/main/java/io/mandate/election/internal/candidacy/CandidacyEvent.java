@@ -1,6 +1,7 @@
 package io.mandate.election.internal.candidacy;
 
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.store.Entry;
 import java.util.List;
 
@@ -26,6 +27,8 @@ public sealed interface CandidacyEvent {
         void removed(Removed event);
 
         void failed(Failed event);
+
+        void withdrawn(Withdrawn event);
 
         void changed(Changed event);
 
@@ -59,7 +62,7 @@ public sealed interface CandidacyEvent {
     }
 
     /** This process has a lease. */
-    record LeaseBegan(long leaseId) implements CandidacyEvent {
+    record LeaseBegan(HeldLease lease) implements CandidacyEvent {
         @Override
         public void accept(Handler handler) {
             handler.leaseBegan(this);
@@ -126,6 +129,14 @@ public sealed interface CandidacyEvent {
         @Override
         public void accept(Handler handler) {
             handler.failed(this);
+        }
+    }
+
+    /** The request that {@link CandidacyEffect.Withdraw} was for has never left this process. */
+    record Withdrawn() implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.withdrawn(this);
         }
     }
 

@@ -10,9 +10,8 @@ import java.util.regex.Pattern;
  * @param candidacyId distinguishes the candidates of one process and lease; never used again in this process
  * @param priority 0 to {@value #PRIORITY_MAX}: a leader hands over to a waiting candidate with a higher one
  * @param pollNanos how often to look without a notification: the longest delay after a lost one
- * @param answerNanosMax after which a request without an answer is sent again
  */
-public record CandidacyOptions(String election, long candidacyId, int priority, long pollNanos, long answerNanosMax) {
+public record CandidacyOptions(String election, long candidacyId, int priority, long pollNanos) {
     /** The highest priority. */
     public static final int PRIORITY_MAX = 100;
 

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.candidacy;
 
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.store.Entry;
 import java.util.List;
 
@@ -7,8 +8,9 @@ import java.util.List;
  * This candidate's key in the queue of an election.
  *
  * @param creation version at which it was created: the fencing token
+ * @param lease that the key is on: a term by this entry lasts no longer
  */
-record QueueEntry(String key, long creation) {
+record QueueEntry(String key, long creation, HeldLease lease) {
     /** The index among entries in the order of creation; -1 if it is not among them. */
     int indexIn(List<Entry> candidates) {
         for (int index = 0; index < candidates.size(); index++) {

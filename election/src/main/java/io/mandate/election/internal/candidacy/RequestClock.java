@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * When the next request of a candidacy is due, and which answers still count. One request is under way at a time; a
- * request without an answer is sent again. Confined to its candidacy.
+ * When the next request of a candidacy is due, and which answers still count. One request is under way at a time. The
+ * driver answers or fails each one; a failed one is sent again after a pause. Confined to its candidacy.
  */
 final class RequestClock {
     private static final long RETRY_NANOS_MIN = 20_000_000;
@@ -59,6 +59,11 @@ final class RequestClock {
         due = Optional.of(when);
     }
 
+    /** Whether a request is under way. */
+    boolean isPending() {
+        return pending != 0;
+    }
+
     /** Whether this attempt was sent in the present state. */
     boolean counts(long attempt) {
         return attempt > staleAttempts;
@@ -100,7 +105,7 @@ final class RequestClock {
         }
         attempts++;
         pending = attempts;
-        due = Optional.of(now.plusNanos(options.answerNanosMax()));
+        due = Optional.empty();
         return Optional.of(attempts);
     }
 

@@ -8,18 +8,13 @@ import io.mandate.election.internal.candidacy.CandidacyEffect;
 import io.mandate.election.internal.candidacy.CandidacyEvent;
 import io.mandate.election.internal.candidacy.CandidacyOptions;
 import io.mandate.election.internal.history.TermHistory;
-import io.mandate.election.internal.queue.CandidateKeys;
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.SerialExecutor;
 import io.mandate.election.internal.work.UserCodeExecutor;
 import io.mandate.election.internal.work.WorkThreads;
-import io.mandate.election.store.CasResult;
-import io.mandate.election.store.Entry;
-import io.mandate.election.store.LeaseStore;
-import io.mandate.election.store.Watch;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +29,9 @@ final class Candidate {
     private static final Logger LOG = LoggerFactory.getLogger(Candidate.class);
 
     private final StoreLoop loop;
-    private final LeaseStore store;
     private final ElectionOptions options;
     private final MachineDriver<CandidacyEvent, CandidacyEffect> driver;
+    private final CandidateRequests requests;
     private final TermHistory history;
     private final UserCodeExecutor workers;
     private final Executor callbacks;
@@ -45,33 +40,27 @@ final class Candidate {
     private final WorkThreads threads;
     private final boolean ofWorkload;
     private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
-    private @Nullable HeldLease lease;
     private @Nullable HeldTerm term;
     /** The last term, until its work returns. */
     private @Nullable HeldTerm working;
 
     private Scheduler.@Nullable Timer drain;
     private Scheduler.@Nullable Timer closing;
-    private Watch watch = Watch.NONE;
-    private String watched = "";
-    /** Whether the last list was full: candidates beyond it cannot lead. */
-    private boolean crowded;
 
     private volatile ElectionHealth.State state = ElectionHealth.State.NOT_CAMPAIGNING;
 
     Candidate(StoreLoop loop, ElectionSettings settings, CandidacyOptions candidacyOptions, TermHistory history) {
         this.loop = loop;
-        this.store = loop.store();
         this.options = settings.options();
         Candidacy candidacy = new Candidacy(candidacyOptions, loop.random());
         CandidacyEffect.Handler effects = new Effects();
-        this.driver = new MachineDriver<>(
-                loop.scheduler(), loop::checkDeadline, candidacy::on, effect -> effect.accept(effects));
+        this.driver = loop.drive(candidacy::on, new CandidacyEvent.Tick(), effect -> effect.accept(effects));
         this.history = history;
         this.workers = settings.workers();
         this.callbacks = new SerialExecutor(workers);
         this.listener = settings.listener();
         this.reports = new TermReports(settings, loop.scheduler());
+        this.requests = new CandidateRequests(loop, options, reports, this::on);
         this.threads = new WorkThreads("election " + options.name());
         this.ofWorkload = settings.runtime().workload() != null;
     }
@@ -150,22 +139,23 @@ final class Candidate {
         loop.scheduler().execute(() -> loop.discharge(this));
     }
 
-    /** The work of the term has returned. From any thread. */
-    void workReturned(boolean done) {
+    /** The work of a term has returned. Only the first report for a term counts. From any thread. */
+    void workReturned(HeldTerm of, boolean done) {
         loop.scheduler().execute(() -> {
-            working = null;
-            stopDrain();
-            on(new CandidacyEvent.WorkReturned(done));
+            if (working == of) {
+                working = null;
+                stopDrain();
+                on(new CandidacyEvent.WorkReturned(done));
+            }
         });
     }
 
     void leaseBegan(HeldLease begun) {
-        lease = begun;
-        on(new CandidacyEvent.LeaseBegan(begun.id()));
+        on(new CandidacyEvent.LeaseBegan(begun));
     }
 
     void leaseEnded(TermEnd why) {
-        lease = null;
+        requests.withdraw();
         on(new CandidacyEvent.LeaseEnded(why));
     }
 
@@ -189,75 +179,49 @@ final class Candidate {
     }
 
     private final class Effects implements CandidacyEffect.Handler {
-        /** The key names the lease, the candidate and the entry, so an existing key was created by an earlier try. */
         @Override
         public void enter(CandidacyEffect.Enter effect) {
-            loop.ask(store.compareAndSet(effect.key(), 0, options.candidate(), effect.leaseId()), (result, failure) -> {
-                if (result instanceof CasResult.Written written) {
-                    on(new CandidacyEvent.Entered(
-                            effect.attempt(), written.entry().creation()));
-                } else if (result instanceof CasResult.Refused refused && refused.present() != null) {
-                    on(new CandidacyEvent.Entered(
-                            effect.attempt(), refused.present().creation()));
-                } else {
-                    // Also if there is no such lease: the next renewal will notice it.
-                    on(new CandidacyEvent.Failed(effect.attempt()));
-                }
-            });
+            requests.enter(effect);
         }
 
         @Override
         public void look(CandidacyEffect.Look effect) {
-            loop.ask(
-                    store.list(CandidateKeys.prefix(options.name()), LeaseStore.LIST_MAX),
-                    (entries, failure) -> looked(effect.attempt(), entries));
+            requests.look(effect);
         }
 
         @Override
         public void remove(CandidacyEffect.Remove effect) {
-            loop.ask(store.delete(effect.key(), effect.creation()), (deleted, failure) -> {
-                if (deleted == null) {
-                    on(new CandidacyEvent.Failed(effect.attempt()));
-                } else {
-                    reports.keyRemoved();
-                    on(new CandidacyEvent.Removed(effect.attempt()));
-                }
-            });
+            requests.remove(effect);
         }
 
         @Override
-        public void watch(CandidacyEffect.Watch effect) {
-            String key = effect.key();
-            if (!key.equals(watched)) {
-                Candidate.this.unwatch();
-                watched = key;
-                watch = store.watch(
-                        key,
-                        () -> loop.scheduler().execute(() -> {
-                            if (key.equals(watched)) {
-                                on(new CandidacyEvent.Changed());
-                            }
-                        }));
+        public void withdraw(CandidacyEffect.Withdraw effect) {
+            if (requests.withdraw()) {
+                on(new CandidacyEvent.Withdrawn());
             }
         }
 
         @Override
+        public void watch(CandidacyEffect.Watch effect) {
+            requests.watch(effect.key());
+        }
+
+        @Override
         public void unwatch(CandidacyEffect.Unwatch effect) {
-            Candidate.this.unwatch();
+            requests.unwatch();
         }
 
         @Override
         public void beginTerm(CandidacyEffect.BeginTerm effect) {
             long token = effect.token();
             Campaign begins = campaign.get();
-            HeldLease on = lease;
-            if (begins == null || on == null) {
-                throw new AssertionError("term " + token + " begins without a campaign or a lease");
+            if (begins == null) {
+                throw new AssertionError("term " + token + " begins without a campaign");
             }
             HeldTerm begun = new HeldTerm(
                     options,
                     token,
-                    on,
+                    effect.lease(),
                     loop.scheduler(),
                     workers,
                     reports,
@@ -266,11 +230,17 @@ final class Candidate {
             working = begun;
             loop.termBegan();
             state = ElectionHealth.State.LEADING;
-            LOG.info("term-began election={} candidate={} token={}", options.name(), options.candidate(), token);
-            history.began(token, options.candidate(), wallTime());
-            callbacks.execute(() -> listener.began(begun.term()));
-            reports.began(begun.term());
-            begins.began(begun);
+            try {
+                LOG.info("term-began election={} candidate={} token={}", options.name(), options.candidate(), token);
+                history.began(token, options.candidate(), wallTime());
+                callbacks.execute(() -> listener.began(begun.term()));
+                reports.began(begun.term());
+                begins.began(begun);
+            } catch (RuntimeException | Error defect) {
+                // No work has the term, so none would return, and the candidate would never campaign again.
+                workReturned(begun, false);
+                throw defect;
+            }
         }
 
         @Override
@@ -328,31 +298,8 @@ final class Candidate {
 
         @Override
         public void wakeAt(CandidacyEffect.WakeAt effect) {
-            driver.wakeAt(effect.when(), () -> on(new CandidacyEvent.Tick()));
+            driver.wakeAt(effect.when());
         }
-    }
-
-    private void looked(long attempt, @Nullable List<Entry> entries) {
-        if (entries == null) {
-            on(new CandidacyEvent.Failed(attempt));
-            return;
-        }
-        boolean full = entries.size() >= LeaseStore.LIST_MAX;
-        if (full && !crowded) {
-            LOG.warn(
-                    "election-crowded election={} candidate={} keys={} remedy=\"a name that fewer keys begin with\"",
-                    options.name(),
-                    options.candidate(),
-                    entries.size());
-        }
-        crowded = full;
-        on(new CandidacyEvent.Looked(attempt, entries));
-    }
-
-    private void unwatch() {
-        watch.close();
-        watch = Watch.NONE;
-        watched = "";
     }
 
     private void startDrain(HeldTerm draining) {

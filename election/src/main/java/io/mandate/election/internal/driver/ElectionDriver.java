@@ -59,17 +59,14 @@ public final class ElectionDriver {
         this.loop = runtime.loops().use(store, session, runtime.seed());
         this.pollNanos = pollNanos(session.ttlMillis(), store.guarantees().watches());
         this.history = new TermHistory(
-                loop.historyStore(),
+                loop.lanes().histories(),
                 options.name(),
                 options.historyLength(),
                 loop.scheduler(),
-                () -> loop.lastFailure().isEmpty());
-        CandidacyOptions candidacy = new CandidacyOptions(
-                options.name(),
-                CANDIDACIES.incrementAndGet(),
-                options.priority(),
-                pollNanos,
-                answerNanosMax(session.ttlMillis()));
+                loop.random(),
+                loop.historyWarnings());
+        CandidacyOptions candidacy =
+                new CandidacyOptions(options.name(), CANDIDACIES.incrementAndGet(), options.priority(), pollNanos);
         this.candidate = new Candidate(loop, settings, candidacy, history);
         this.schedules = new Schedules(this);
         this.participant = new Participant(
@@ -87,10 +84,6 @@ public final class ElectionDriver {
     private static long pollNanos(long ttlMillis, boolean watches) {
         long millis = watches ? Math.max(2_000, Math.min(30_000, 5 * ttlMillis)) : Math.min(5_000, ttlMillis / 2);
         return millis * 1_000_000;
-    }
-
-    private static long answerNanosMax(long ttlMillis) {
-        return Math.max(100, Math.min(2_000, ttlMillis)) * 1_000_000;
     }
 
     public ElectionOptions options() {
@@ -148,13 +141,13 @@ public final class ElectionDriver {
     }
 
     public CompletableFuture<Optional<Leader>> leader() {
-        return ElectionQueue.first(store, options.name())
+        return ElectionQueue.livingLeader(store, options.name())
                 .thenApply(first -> first.map(Observer::leader))
                 .toCompletableFuture();
     }
 
     public CompletableFuture<List<String>> candidates() {
-        return ElectionQueue.all(store, options.name())
+        return ElectionQueue.livingCandidates(store, options.name())
                 .thenApply(entries -> entries.stream().map(Entry::value).toList())
                 .toCompletableFuture();
     }

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +46,20 @@ public final class HeldCampaign<H> extends Campaign {
         super(candidate.threads());
         this.candidate = candidate;
         this.handles = handles;
+        onGivingUp(() -> {
+            withdraw();
+            candidate.abandon(this);
+        });
+    }
+
+    /**
+     * Calls back, on the caller's thread, if the caller cancels the future or lets it time out before the term has
+     * begun.
+     */
+    void onGivingUp(Runnable action) {
         result.onCompletion(() -> {
-            // By the caller: cancelled, or timed out.
             if (holding == null && !completed) {
-                withdraw();
-                candidate.abandon(this);
+                action.run();
             }
         });
     }
@@ -64,11 +72,8 @@ public final class HeldCampaign<H> extends Campaign {
     @Override
     void began(HeldTerm held) {
         term = held;
-        AtomicBoolean released = new AtomicBoolean();
         Holding begun = new Holding(held, this::take, () -> {
-            if (released.compareAndSet(false, true)) {
-                candidate.workReturned(true);
-            }
+            candidate.workReturned(held, true);
             return left().copy();
         });
         candidate.workers().execute(() -> deliver(begun));

@@ -5,6 +5,7 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermState;
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.UserCodeExecutor;
@@ -107,16 +108,14 @@ final class HeldTerm implements TermState {
 
     /** An ended term stays ended, also if a clock is set back. */
     private long remainingNanos() {
-        if (end.get() != null) {
-            return 0;
-        }
         Moment now = clocks.now();
-        long nanos = lease.deadline().remainingNanos(now);
+        long nanos = lease.remainingNanos(now);
         if (nanos <= 0) {
             // The loop is late: it is about to end the term, or the process was paused.
             endHere(lease.whyOver(now));
         }
-        return nanos;
+        // Read last: this thread may have been paused since it read the clocks.
+        return end.get() == null ? nanos : 0;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.driver;
 
+import io.mandate.election.store.StoreGuarantees.Expiry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,8 @@ public final class LockDriver<H> {
 
     private final Set<Acquisition> acquisitions = ConcurrentHashMap.newKeySet();
 
+    private volatile CompletableFuture<Void> observation = CompletableFuture.completedFuture(null);
+
     /** @param handles makes the handle of an acquisition */
     public LockDriver(ElectionSettings settings, Function<Holding, H> handles) {
         this.settings = settings;
@@ -37,6 +40,7 @@ public final class LockDriver<H> {
             campaign = candidate.hold(waits, handles);
             ended = campaign.left().thenCompose(left -> candidate.closeAsync());
             acquisitions.add(this);
+            campaign.onGivingUp(LockDriver.this::finishObservation);
             ended.whenComplete((closed, failure) -> acquisitions.remove(this));
             if (anchor.isClosed()) {
                 giveUp();
@@ -56,6 +60,25 @@ public final class LockDriver<H> {
         boolean isHeld() {
             return campaign.isTaken() && !campaign.left().isDone();
         }
+    }
+
+    /**
+     * A caller that waits for less than a TTL never sees the lease of a dead holder end, where observers end leases. So
+     * the observation goes on without the caller, for the next one, and closing waits for it.
+     */
+    private synchronized void finishObservation() {
+        if (isClosed() || !observation.isDone() || settings.store().guarantees().expiry() != Expiry.OBSERVER) {
+            return;
+        }
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        Participant observer = new Participant("lock " + name(), true, begun::copy, call -> {});
+        settings.runtime().add(observer);
+        observation = begun;
+        anchor.leader()
+                .whenComplete((leader, failure) -> settings.workers().execute(() -> {
+                    settings.runtime().remove(observer);
+                    begun.complete(null);
+                }));
     }
 
     public String name() {
@@ -91,7 +114,7 @@ public final class LockDriver<H> {
 
     /** Ends all waiting, and completes when only held acquisitions are left. */
     public CompletableFuture<Void> closeAsync() {
-        List<CompletableFuture<Void>> leaving = new ArrayList<>(List.of(anchor.closeAsync()));
+        List<CompletableFuture<Void>> leaving = new ArrayList<>(List.of(anchor.closeAsync(), observation));
         for (Acquisition acquisition : acquisitions) {
             acquisition.giveUp();
             if (!acquisition.isHeld()) {

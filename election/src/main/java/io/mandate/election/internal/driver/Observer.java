@@ -8,6 +8,7 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.Watch;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -76,7 +77,11 @@ public final class Observer implements AutoCloseable {
             return;
         }
         asking = true;
-        loop.ask(ElectionQueue.first(loop.store(), election), (first, failure) -> {
+        // Later looks need not wait for a dead leader's lease: the watch observes it.
+        CompletionStage<Optional<Entry>> leader = reported.isEmpty()
+                ? ElectionQueue.livingLeader(loop.store(), election)
+                : ElectionQueue.first(loop.store(), election);
+        loop.ask(leader, (first, failure) -> {
             asking = false;
             if (first != null) {
                 report(first.map(Observer::leader));

@@ -30,9 +30,10 @@ public final class Schedules {
     private final Duration drainTimeout;
     private final List<ScheduleDriver> open = new ArrayList<>();
     private @Nullable HeldTerm term;
-    /** True from the begin of a term until {@link Candidate#workReturned} is called. */
-    private boolean atWork;
+    /** The last term, from its begin until {@link Candidate#workReturned} is called. */
+    private @Nullable HeldTerm atWork;
 
+    private boolean settling;
     private boolean finishing;
     /** Like {@link #round} guarded by this object, so that an impossible start fails at once. */
     private final Set<String> names = new HashSet<>();
@@ -143,16 +144,27 @@ public final class Schedules {
         }
     }
 
-    /** Releases the term, and leaves the election, if no schedule needs them. Called after every change. */
+    /**
+     * Releases the term, and leaves the election, if no schedule needs them. Called after every change. It acts in a
+     * task of its own, because it ends schedules, and its caller may be in the middle of a step of one or of all.
+     */
     void settle() {
+        if (!settling) {
+            settling = true;
+            loop.scheduler().execute(this::settleNow);
+        }
+    }
+
+    private void settleNow() {
+        settling = false;
         for (ScheduleDriver schedule : List.copyOf(open)) {
             if (schedule.isClosing() && !schedule.isBusy()) {
                 end(schedule);
             }
         }
-        if (atWork && (term == null || finishing) && !isBusy()) {
-            atWork = false;
-            candidate.workReturned(false);
+        if (atWork != null && (term == null || finishing) && !isBusy()) {
+            candidate.workReturned(atWork, false);
+            atWork = null;
         }
         Round on = current();
         if (on != null && everyTerm == null && open.stream().allMatch(ScheduleDriver::isClosing)) {
@@ -213,7 +225,7 @@ public final class Schedules {
         @Override
         void began(HeldTerm begun) {
             term = begun;
-            atWork = true;
+            atWork = begun;
             finishing = false;
             begun.resignRequested().thenRun(() -> loop.scheduler().execute(() -> finish(begun)));
             if (everyTerm != null) {

@@ -1,28 +1,31 @@
 package io.mandate.election.internal.driver;
 
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.history.HistoryWarnings;
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.session.Session;
 import io.mandate.election.internal.session.SessionEffect;
 import io.mandate.election.internal.session.SessionEvent;
 import io.mandate.election.internal.session.SessionOptions;
-import io.mandate.election.internal.store.BatchingStore;
 import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.internal.store.Lanes;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.election.store.StoreException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,20 +33,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The loop of all candidates on one store: it holds the lease that they share, and executes their events one at a time.
- * Their requests of one run of the loop are sent in batches. Everything runs on the loop unless a method says
- * otherwise. Nothing on the loop blocks, and no users' code runs there.
+ * The lease goes before every other task, and its requests before those in the {@link Lanes}. Everything runs on the
+ * loop unless a method says otherwise. Nothing on the loop blocks, and no users' code runs there.
  */
 final class StoreLoop {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final LeaseStore leases;
-    private final LeaseStore store;
-    private final LeaseStore historyStore;
-    private final Scheduler scheduler;
+    private final Lanes lanes;
+    private final SupervisedLoop scheduler;
+    private final Mailbox mailbox = new Mailbox();
+    private final StoreOutages outages;
+    private final HistoryWarnings historyWarnings;
     private final RandomGenerator random;
     private final SessionOptions options;
-    private final Session session;
     private final Monitors monitors;
     private final MachineDriver<SessionEvent, SessionEffect> driver;
     private final Set<Candidate> candidates = new LinkedHashSet<>();
@@ -56,30 +60,40 @@ final class StoreLoop {
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private @Nullable HeldLease lease;
-    private boolean storeAnswers = true;
-    private volatile String lastFailure = "";
+    private boolean closing;
 
-    StoreLoop(LeaseStore store, SessionOptions options, Scheduler scheduler, long seed, Monitors monitors) {
+    StoreLoop(LeaseStore store, SessionOptions options, Scheduler loop, long seed, Monitors monitors) {
         this.monitors = monitors;
-        this.leases = CheckedStore.of(store);
-        this.store = new BatchingStore(store, scheduler);
-        this.historyStore = new BatchingStore(store, scheduler);
-        this.scheduler = scheduler;
-        this.random = new SplittableRandom(seed);
-        this.lastTerm = scheduler.now();
         this.options = options;
-        this.session = new Session(options, random);
+        this.random = new SplittableRandom(seed);
+        this.scheduler = new SupervisedLoop(loop, new Supervisor());
+        this.leases = CheckedStore.of(store);
+        this.lanes = new Lanes(leases, scheduler, options.ttlMillis(), random);
+        this.outages = new StoreOutages(leases, scheduler, options.standstillNanos());
+        this.historyWarnings =
+                new HistoryWarnings(scheduler, () -> lastFailure().isEmpty());
+        this.lastTerm = scheduler.now();
+        Session session = new Session(options, random);
         SessionEffect.Handler effects = new Effects();
-        this.driver = new MachineDriver<>(scheduler, scheduler::now, session::on, effect -> effect.accept(effects));
+        this.driver = drive(session::on, new SessionEvent.Tick(), effect -> effect.accept(effects));
     }
 
+    /** A driver for a state machine on this loop. From any thread. */
+    <E, F> MachineDriver<E, F> drive(BiFunction<E, Moment, List<F>> machine, E tick, Consumer<F> execute) {
+        return new MachineDriver<>(scheduler, mailbox, machine, tick, execute);
+    }
+
+    /** The store, for requests that somebody waits for. */
     LeaseStore store() {
-        return store;
+        return lanes.campaigns();
     }
 
-    /** The same store with batches of its own, so that elections do not wait for histories. */
-    LeaseStore historyStore() {
-        return historyStore;
+    Lanes lanes() {
+        return lanes;
+    }
+
+    HistoryWarnings historyWarnings() {
+        return historyWarnings;
     }
 
     Scheduler scheduler() {
@@ -97,12 +111,11 @@ final class StoreLoop {
 
     /** The last failure of the store; empty if it has answered since. From any thread. */
     String lastFailure() {
-        return lastFailure;
+        return outages.lastFailure();
     }
 
     /** Notifies a candidate of the lease, now and whenever it changes. */
     void enrol(Candidate candidate) {
-        checkDeadline();
         if (candidates.add(candidate)) {
             if (lease == null) {
                 on(new SessionEvent.Open());
@@ -120,8 +133,8 @@ final class StoreLoop {
     void termBegan() {
         terms++;
         if (standby) {
-            // Not at once: the effects of the candidate's last event are being executed.
-            scheduler.execute(() -> on(new SessionEvent.RenewNow()));
+            standby = false;
+            on(new SessionEvent.RenewNow());
         }
     }
 
@@ -135,24 +148,31 @@ final class StoreLoop {
         return terms == 0 && scheduler.now().nanosSince(lastTerm) > options.ttlMillis() * NANOS_PER_MILLI;
     }
 
-    /**
-     * Ends a lease whose deadline has passed. Called before every decision.
-     *
-     * @return the time of the check
-     */
-    Moment checkDeadline() {
-        Moment now = scheduler.now();
-        if (lease != null && lease.deadline().hasPassed(now)) {
-            on(new SessionEvent.Tick());
-        }
-        return now;
+    private void on(SessionEvent event) {
+        driver.on(event);
     }
 
-    private void on(SessionEvent event) {
-        Moment now = driver.on(event);
-        if (lease != null) {
-            // After the event, which has ended a lease whose deadline passed in a pause.
-            lease.turned(now);
+    private final class Supervisor implements SupervisedLoop.Supervisor {
+        /** Renews, or ends a lease whose deadline has passed, however many tasks wait before the timer for it. */
+        @Override
+        public void beforeTask() {
+            Moment now = scheduler.now();
+            if (driver.isDue(now) || (lease != null && lease.deadline().hasPassed(now))) {
+                driver.wake();
+            }
+        }
+
+        /** Nobody knows what the task has left undone. Every candidate begins anew on the next lease. */
+        @Override
+        public void failed(Throwable defect) {
+            if (lease != null) {
+                lease.end(TermEnd.REVOKED);
+            }
+            on(new SessionEvent.GiveUp());
+            LOG.error(
+                    "loop-failed store=\"{}\" consequence=\"its terms end, its candidates campaign again\" cause=\"{}\"",
+                    leases.guarantees().store(),
+                    defect.toString());
         }
     }
 
@@ -160,7 +180,7 @@ final class StoreLoop {
         @Override
         public void grant(SessionEffect.Grant effect) {
             long attempt = effect.attempt();
-            ask(
+            askFirst(
                     leases.grant(effect.ttlMillis()),
                     (granted, failure) -> on(
                             granted == null
@@ -172,7 +192,7 @@ final class StoreLoop {
         public void renew(SessionEffect.Renew effect) {
             long attempt = effect.attempt();
             standby = isWaiting();
-            ask(
+            askFirst(
                     standby ? leases.renewStandby(effect.leaseId()) : renewAndReport(effect.leaseId()),
                     (ttl, failure) -> on(
                             ttl == null
@@ -183,7 +203,7 @@ final class StoreLoop {
 
         @Override
         public void revoke(SessionEffect.Revoke effect) {
-            ask(leases.revoke(effect.leaseId()), (done, failure) -> revoked());
+            askFirst(leases.revoke(effect.leaseId()), (done, failure) -> revoked());
         }
 
         @Override
@@ -191,11 +211,11 @@ final class StoreLoop {
             HeldLease begun =
                     new HeldLease(effect.leaseId(), effect.deadline(), scheduler.now(), options.standstillNanos());
             lease = begun;
+            candidates.forEach(candidate -> candidate.leaseBegan(begun));
             LOG.debug(
                     "lease-began lease={} store=\"{}\"",
                     Long.toHexString(effect.leaseId()),
-                    store.guarantees().store());
-            everyCandidate().forEach(candidate -> candidate.leaseBegan(begun));
+                    leases.guarantees().store());
         }
 
         @Override
@@ -208,29 +228,36 @@ final class StoreLoop {
             Objects.requireNonNull(lease, "only what is held is endangered").endanger();
             LOG.warn(
                     "lease-endangered store=\"{}\" remaining-millis={} cause=\"{}\"",
-                    store.guarantees().store(),
+                    leases.guarantees().store(),
                     effect.remainingNanos() / 1_000_000,
-                    lastFailure.isEmpty() ? "no answer to the renewals yet" : lastFailure);
+                    lastFailure().isEmpty() ? "no answer to the renewals yet" : lastFailure());
             Duration remaining = Duration.ofNanos(Math.max(0, effect.remainingNanos()));
-            everyCandidate().forEach(candidate -> candidate.endangered(remaining));
+            candidates.forEach(candidate -> candidate.endangered(remaining));
         }
 
         @Override
         public void ended(SessionEffect.Ended effect) {
+            Objects.requireNonNull(lease, "only what is held ends").end(effect.why());
             lease = null;
+            candidates.forEach(candidate -> candidate.leaseEnded(effect.why()));
             if (effect.why() != TermEnd.RESIGNED) {
                 LOG.warn(
                         "lease-ended store=\"{}\" lease={} why={}",
-                        store.guarantees().store(),
+                        leases.guarantees().store(),
                         Long.toHexString(effect.leaseId()),
                         effect.why());
             }
-            everyCandidate().forEach(candidate -> candidate.leaseEnded(effect.why()));
         }
 
+        /** The last effect of every event: a lease whose deadline passed in a pause has ended by now. */
         @Override
         public void wakeAt(SessionEffect.WakeAt effect) {
-            driver.wakeAt(effect.when(), () -> on(new SessionEvent.Tick()));
+            driver.wakeAt(effect.when());
+            Moment now = scheduler.now();
+            if (lease != null && !lease.deadline().hasPassed(now)) {
+                lease.turned(now);
+                lanes.warnIfOverloaded(now);
+            }
         }
     }
 
@@ -242,53 +269,38 @@ final class StoreLoop {
         });
     }
 
-    /** A copy, because notifying a candidate may add or remove candidates. */
-    private List<Candidate> everyCandidate() {
-        return new ArrayList<>(candidates);
-    }
-
     /**
      * Handles an answer of the store on the loop.
      *
      * @param answered gets the answer, or null and a failure
      */
     <A> void ask(CompletionStage<A> answer, BiConsumer<@Nullable A, @Nullable Throwable> answered) {
-        answer.whenComplete((value, failure) -> scheduler.execute(() -> {
-            noteAnswer(failure);
-            answered.accept(failure == null ? value : null, failure);
+        ask(answer, scheduler::execute, answered);
+    }
+
+    private <A> void askFirst(CompletionStage<A> answer, BiConsumer<@Nullable A, @Nullable Throwable> answered) {
+        ask(answer, scheduler::executeFirst, answered);
+    }
+
+    private <A> void ask(
+            CompletionStage<A> answer, Executor onLoop, BiConsumer<@Nullable A, @Nullable Throwable> answered) {
+        answer.whenComplete((value, failure) -> onLoop.execute(() -> {
+            try {
+                noteAnswer(failure);
+            } finally {
+                answered.accept(failure == null ? value : null, failure);
+            }
         }));
     }
 
-    /** Logs once that the store does not answer, and once that it answers again. */
     private void noteAnswer(@Nullable Throwable failure) {
         if (failure == null) {
-            if (!storeAnswers) {
-                LOG.info("store-answers-again store=\"{}\"", store.guarantees().store());
+            outages.answered();
+        } else if (!(failure instanceof CancellationException)) {
+            outages.failed(failure);
+            if (lease == null && isStoreClosed()) {
+                candidates.forEach(Candidate::storeClosed);
             }
-            storeAnswers = true;
-            lastFailure = "";
-            return;
-        }
-        Throwable cause = CompletionFailure.causeOf(failure);
-        lastFailure = String.valueOf(cause.getMessage());
-        if (isStoreClosed()) {
-            if (storeAnswers) {
-                LOG.warn(
-                        "store-closed store=\"{}\" remedy=\"close elections before their store\"",
-                        store.guarantees().store());
-            }
-            storeAnswers = false;
-            if (lease == null) {
-                everyCandidate().forEach(Candidate::storeClosed);
-            }
-        } else if (!(cause instanceof StoreException)) {
-            LOG.error("store-adapter-failed store=\"{}\"", store.guarantees().store(), cause);
-        } else if (storeAnswers) {
-            LOG.warn(
-                    "store-does-not-answer store=\"{}\" cause=\"{}\"",
-                    store.guarantees().store(),
-                    lastFailure);
-            storeAnswers = false;
         }
     }
 
@@ -297,6 +309,7 @@ final class StoreLoop {
      */
     CompletableFuture<Void> close() {
         scheduler.execute(() -> {
+            closing = true;
             boolean hadLease = lease != null;
             on(new SessionEvent.Close());
             driver.stop();
@@ -308,7 +321,7 @@ final class StoreLoop {
     }
 
     private void revoked() {
-        if (session.isClosed()) {
+        if (closing) {
             end();
         }
     }

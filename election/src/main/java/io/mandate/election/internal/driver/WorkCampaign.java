@@ -101,7 +101,7 @@ public final class WorkCampaign<T extends @Nullable Object> extends Campaign {
         if (thrown instanceof TermEndedException tooShort && tooShort.reason().isEmpty()) {
             term.endIfEndangered();
         }
-        candidate.workReturned(isOver(term, thrown));
+        candidate.workReturned(term, isOver(term, thrown));
     }
 
     /** Whether the campaign is over: work whose term ended, or was too short for it, runs again in the next term. */

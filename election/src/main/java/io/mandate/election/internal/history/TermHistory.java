@@ -4,6 +4,7 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.TermRecord;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.CompletionFailure;
 import io.mandate.election.store.CasResult;
@@ -16,11 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records the last terms of an election in one value of the store. The election does not wait for that. Failed writes
@@ -30,7 +29,6 @@ public final class TermHistory {
     /** Most terms in a history: one value of the store holds them all. */
     public static final int LENGTH_MAX = 200;
 
-    private static final Logger LOG = LoggerFactory.getLogger(TermHistory.class);
     private static final String PREFIX = "mandate/history/";
 
     /** Other leaders write only when leaders change, so one or two tries are enough. */
@@ -43,15 +41,15 @@ public final class TermHistory {
     /** The end of a term is written later, because the store then serves the next candidate. */
     private static final long END_DELAY_NANOS = 100_000_000;
 
-    private static final long PAUSE_NANOS_MIN = 100_000_000;
-    private static final long PAUSE_NANOS_MAX = 10_000_000_000L;
+    private static final Backoff RETRIES = new Backoff(100_000_000, 10_000_000_000L);
 
     private final LeaseStore store;
     private final String election;
     private final String key;
     private final int length;
     private final Scheduler loop;
-    private final BooleanSupplier storeAnswers;
+    private final RandomGenerator random;
+    private final HistoryWarnings warnings;
     private final List<UnaryOperator<List<TermRecord>>> unwritten = new ArrayList<>();
     private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
     /** How many of the first changes are in the present request. */
@@ -59,22 +57,27 @@ public final class TermHistory {
 
     private int tries;
     private boolean closing;
-    private boolean warned;
     private Scheduler.@Nullable Timer pause;
 
     /**
      * The history of an election.
      *
      * @param length how many terms are kept, up to {@value #LENGTH_MAX}; 0 to keep none
-     * @param storeAnswers whether the store answers the elections; if it does not, that was logged once for all
      */
-    public TermHistory(LeaseStore store, String election, int length, Scheduler loop, BooleanSupplier storeAnswers) {
+    public TermHistory(
+            LeaseStore store,
+            String election,
+            int length,
+            Scheduler loop,
+            RandomGenerator random,
+            HistoryWarnings warnings) {
         this.store = store;
         this.election = election;
         this.key = key(election);
         this.length = length;
         this.loop = loop;
-        this.storeAnswers = storeAnswers;
+        this.random = random;
+        this.warnings = warnings;
     }
 
     /** Each key is in a directory of its own, so that the histories of many elections fit into one batch. */
@@ -181,24 +184,21 @@ public final class TermHistory {
 
     private void answered(@Nullable CasResult swap, @Nullable Throwable failure) {
         if (swap instanceof CasResult.Written) {
-            warned = false;
             settled();
         } else if (failure == null && tries < (closing ? LAST_RACES_MAX : TRIES_MAX)) {
             write();
         } else {
             String cause = failure == null
                     ? "others write all the time"
-                    : CompletionFailure.causeOf(failure).getMessage();
-            if (!warned && (failure == null ? tries >= LOST_RACES_LOGGED : storeAnswers.getAsBoolean())) {
-                warned = true;
-                LOG.warn("history-not-written election={} cause=\"{}\"", election, cause);
+                    : String.valueOf(CompletionFailure.causeOf(failure).getMessage());
+            if (failure != null || tries >= LOST_RACES_LOGGED) {
+                warnings.notWritten(election, cause);
             }
             if (closing && tries >= TRIES_MAX) {
-                LOG.warn("history-dropped election={} cause=\"{}\"", election, cause);
+                warnings.dropped(election, cause);
                 settled();
             } else {
-                pause = loop.schedule(
-                        Math.min(PAUSE_NANOS_MAX, PAUSE_NANOS_MIN << Math.min(tries - 1, 10)), this::write);
+                pause = loop.schedule(RETRIES.delayNanos(tries - 1, random), this::write);
             }
         }
     }

@@ -49,6 +49,7 @@ public final class Membership {
 
     private static final long RETRY_NANOS_MIN = 20_000_000;
     private static final int RETRY_DOUBLINGS = 6;
+    private static final int TIMEOUT_DOUBLINGS = 3;
 
     private sealed interface State {
         /** @param registered whether the other members see this one */
@@ -106,6 +107,7 @@ public final class Membership {
 
     private boolean changedMeanwhile;
     private int failuresInARow;
+    private int timeoutsInARow;
     /** When to read the workload next, or to send the request under way again. */
     private @Nullable Moment due;
 
@@ -321,10 +323,16 @@ public final class Membership {
             }
             Moment next = due;
             if (next != null && next.nanosSince(now) <= 0) {
-                // A request that is not answered in time is sent again. The answer to the old one is ignored.
+                // A request that is not answered in time is sent again. The answer to the old one is ignored, so the
+                // timeout must grow until a slow store can meet it.
+                long timeoutNanos = options.answerNanosMax();
+                if (awaited != 0) {
+                    timeoutsInARow++;
+                    timeoutNanos = spread(timeoutNanos << Math.min(timeoutsInARow, TIMEOUT_DOUBLINGS));
+                }
                 attempts++;
                 awaited = attempts;
-                next = now.plusNanos(options.answerNanosMax());
+                next = now.plusNanos(timeoutNanos);
                 due = next;
                 effects.add(new MembershipEffect.ReadWorkload(attempts));
             }
@@ -365,6 +373,7 @@ public final class Membership {
     private void answered() {
         awaited = 0;
         failuresInARow = 0;
+        timeoutsInARow = 0;
     }
 
     private boolean takesOver(PlanMember other) {

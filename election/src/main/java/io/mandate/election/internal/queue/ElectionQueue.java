@@ -2,12 +2,15 @@ package io.mandate.election.internal.queue;
 
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads the candidates of elections from a store, in the order of their creation. Each read is linearizable.
@@ -77,6 +80,44 @@ public final class ElectionQueue {
             return candidates.isEmpty() && entries.size() >= LeaseStore.LIST_MAX
                     ? CompletableFuture.failedStage(crowded(election))
                     : CompletableFuture.completedStage(candidates);
+        });
+    }
+
+    /** As {@link #first}, for a caller that does not stay to see the lease of a dead leader end. */
+    public static CompletionStage<Optional<Entry>> livingLeader(LeaseStore store, String election) {
+        return living(
+                store, () -> first(store, election), first -> first.stream().toList());
+    }
+
+    /** As {@link #all}, for a caller that does not stay to see the leases of dead candidates end. */
+    public static CompletionStage<List<Entry>> livingCandidates(LeaseStore store, String election) {
+        return living(store, () -> all(store, election), candidates -> candidates);
+    }
+
+    /** The keys that begin with the election's name, of which the first candidate's is not that of a dead process. */
+    public static CompletionStage<List<Entry>> keysWithLivingLeader(LeaseStore store, String election) {
+        return living(
+                store,
+                () -> store.list(CandidateKeys.prefix(election), LeaseStore.LIST_MAX),
+                keys -> CandidateKeys.among(election, keys).stream().limit(1).toList());
+    }
+
+    /**
+     * Reads until the keys that matter are on leases that are renewed; see {@link LeaseStore#endIfAbandoned}. Each
+     * repetition follows the end of another lease.
+     */
+    public static <A> CompletionStage<A> living(
+            LeaseStore store, Supplier<CompletionStage<A>> read, Function<A, List<Entry>> matter) {
+        return read.get().thenCompose(found -> {
+            List<Long> leases = matter.apply(found).stream()
+                    .map(Entry::leaseId)
+                    .filter(leaseId -> leaseId != 0)
+                    .distinct()
+                    .toList();
+            return RequestLimits.oneByOne(leases, store::endIfAbandoned)
+                    .thenCompose(ended -> ended.contains(true)
+                            ? living(store, read, matter)
+                            : CompletableFuture.completedStage(found));
         });
     }
 

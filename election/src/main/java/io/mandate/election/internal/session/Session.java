@@ -28,7 +28,8 @@ import java.util.random.RandomGenerator;
  *   <tr><td>Held</td><td>not found</td><td>Asking</td><td>ended; grant</td></tr>
  *   <tr><td>Held</td><td>tick, renewal due or answer overdue; renew now</td><td>Held</td><td>renew</td></tr>
  *   <tr><td>Held</td><td>tick, no renewal for two thirds of the time</td><td>Held</td><td>endangered</td></tr>
- *   <tr><td>Held</td><td>close</td><td>Closed</td><td>revoke; ended</td></tr>
+ *   <tr><td>Held</td><td>give up</td><td>Asking</td><td>ended; revoke; grant after a pause</td></tr>
+ *   <tr><td>Held</td><td>close</td><td>Closed</td><td>ended; revoke</td></tr>
  *   <tr><td>Idle, Asking</td><td>close</td><td>Closed</td><td></td></tr>
  *   <tr><td>not Asking</td><td>granted</td><td>the same</td><td>revoke: the answer to an abandoned request</td></tr>
  * </table>
@@ -40,6 +41,9 @@ import java.util.random.RandomGenerator;
  */
 public final class Session {
     private static final long GRANT_PAUSE_NANOS_MIN = 100_000_000;
+    /** The pauses grow to this at least, however short the TTL. */
+    private static final long GRANT_PAUSE_NANOS_LOW = 1_000_000_000;
+
     private static final long GRANT_PAUSE_NANOS_MAX = 5_000_000_000L;
 
     private sealed interface State {
@@ -227,11 +231,21 @@ public final class Session {
             // Due requests are sent after every event.
         }
 
+        /** The pause keeps a defect that recurs with each lease from flooding the store. */
+        @Override
+        public void giveUp(SessionEvent.GiveUp event) {
+            if (state instanceof State.Held held) {
+                effects.add(new SessionEffect.Ended(held.leaseId, TermEnd.REVOKED));
+                effects.add(new SessionEffect.Revoke(held.leaseId));
+                become(new State.Asking(SentRequests.NONE, 1, now.plusNanos(pauseNanos(0)), held.leaseId));
+            }
+        }
+
         @Override
         public void close(SessionEvent.Close event) {
             if (state instanceof State.Held held) {
-                effects.add(new SessionEffect.Revoke(held.leaseId));
                 effects.add(new SessionEffect.Ended(held.leaseId, TermEnd.RESIGNED));
+                effects.add(new SessionEffect.Revoke(held.leaseId));
             }
             if (!isClosed()) {
                 become(new State.Closed());
@@ -275,10 +289,15 @@ public final class Session {
             return sent;
         }
 
-        /** Doubles with each failed grant, and is spread by a quarter to either side. */
+        /**
+         * Doubles with each failed grant, and is spread by a quarter to either side. At half a TTL, grants are rarer
+         * than renewals were; longer pauses would only bring the members of a workload back one by one.
+         */
         private long pauseNanos(int grantsBefore) {
             long firstNanos = Math.max(GRANT_PAUSE_NANOS_MIN, options.answerNanosMax());
-            long nanos = Math.min(GRANT_PAUSE_NANOS_MAX, firstNanos << Math.min(grantsBefore, 6));
+            long longestNanos =
+                    Math.min(GRANT_PAUSE_NANOS_MAX, Math.max(GRANT_PAUSE_NANOS_LOW, options.standstillNanos()));
+            long nanos = Math.min(longestNanos, firstNanos << Math.min(grantsBefore, 6));
             return (long) (nanos * random.nextDouble(0.75, 1.25));
         }
 

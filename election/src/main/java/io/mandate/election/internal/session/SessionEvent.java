@@ -21,6 +21,8 @@ public sealed interface SessionEvent {
 
         void tick(Tick event);
 
+        void giveUp(GiveUp event);
+
         void close(Close event);
     }
 
@@ -94,6 +96,14 @@ public sealed interface SessionEvent {
         @Override
         public void accept(Handler handler) {
             handler.tick(this);
+        }
+    }
+
+    /** The holder can no longer vouch for what is on its lease, and wants another one. */
+    record GiveUp() implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.giveUp(this);
         }
     }
 

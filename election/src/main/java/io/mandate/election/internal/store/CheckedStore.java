@@ -11,6 +11,7 @@ import io.mandate.election.store.Watch;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -120,6 +121,13 @@ public final class CheckedStore implements LeaseStore {
     @Override
     public CompletionStage<Void> revoke(long leaseId) {
         return AdapterCall.ask(adapter, "revoke", () -> adapter.revoke(leaseId), done -> true);
+    }
+
+    @Override
+    public CompletionStage<Boolean> endIfAbandoned(long leaseId) {
+        return guarantees.expiry() == StoreGuarantees.Expiry.OBSERVER
+                ? ask("endIfAbandoned", () -> adapter.endIfAbandoned(leaseId))
+                : CompletableFuture.completedFuture(false);
     }
 
     @Override

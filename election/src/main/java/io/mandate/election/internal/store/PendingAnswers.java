@@ -31,6 +31,11 @@ public final class PendingAnswers {
             return CompletableFuture.failedFuture(
                     new StoreException(REQUESTS_MAX + " requests to " + store + " are under way: wait for some"));
         }
+        return trackWithoutLimit(request);
+    }
+
+    /** For the requests that keep a lease alive: they are few, and no others may crowd them out. */
+    public <A> CompletableFuture<A> trackWithoutLimit(Supplier<CompletionStage<A>> request) {
         Owed<A> mine = new Owed<>();
         owed.add(mine);
         if (closed) {

@@ -1,7 +1,6 @@
 package io.mandate.election.internal.work;
 
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,7 @@ public final class UserCodeExecutor implements Executor {
         Submitted submitted = new Submitted(task);
         try {
             chosen.execute(submitted);
-        } catch (RejectedExecutionException rejected) {
+        } catch (RuntimeException rejected) {
             LOG.warn(
                     "executor-refused cause=\"{}\" remedy=\"give it a thread for each term at work\"",
                     rejected.getMessage());

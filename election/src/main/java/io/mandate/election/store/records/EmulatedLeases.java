@@ -33,7 +33,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>A lease ends only while a client observes it. The candidate behind a leader looks at its lease twice in a time to
  * live, so a dead leader is replaced after one to one and a half of it. The lease of a candidate that waits lasts five
- * times as long, because nobody needs to know at once that it has died.
+ * times as long, because nobody needs to know at once that it has died. A client that would not stay for so long calls
+ * {@link #endIfAbandoned}.
  *
  * <p>Versions are unique within a directory: among keys that are equal up to their last slash. A list has the keys of
  * one directory, without those of the directories below it. A watch looks at the store again and again, unless the
@@ -62,6 +63,7 @@ public final class EmulatedLeases implements LeaseStore {
     private final PendingAnswers pending;
     private final StoreProbe probe;
     private final Leases leases;
+    private final AbandonedLeases abandoned;
     private final KeyWatches watches;
     private final Keys keys;
 
@@ -106,6 +108,7 @@ public final class EmulatedLeases implements LeaseStore {
         Records records = new Records(this.store, loop);
         this.probe = new StoreProbe(records, random);
         this.leases = new Leases(records, loop, driftBound, random);
+        this.abandoned = new AbandonedLeases(leases, records, loop);
         this.watches = new KeyWatches(records, leases, loop, random);
         this.keys = watches.keys();
     }
@@ -115,19 +118,25 @@ public final class EmulatedLeases implements LeaseStore {
         return guarantees;
     }
 
-    /** Sends a request from the loop, once the store has passed the probe. */
     private <A> CompletionStage<A> ask(Supplier<CompletionStage<A>> request) {
-        return pending.track(() -> {
-            CompletableFuture<A> answer = new CompletableFuture<>();
-            loop.execute(() -> probe.pass().thenCompose(passed -> request.get()).whenComplete((value, failure) -> {
-                if (failure == null) {
-                    answer.complete(value);
-                } else {
-                    answer.completeExceptionally(CompletionFailure.causeOf(failure));
-                }
-            }));
-            return answer;
-        });
+        return pending.track(() -> onLoop(request));
+    }
+
+    private <A> CompletionStage<A> askForLease(Supplier<CompletionStage<A>> request) {
+        return pending.trackWithoutLimit(() -> onLoop(request));
+    }
+
+    /** Sends a request from the loop, once the store has passed the probe. A caller never enters a running step. */
+    private <A> CompletionStage<A> onLoop(Supplier<CompletionStage<A>> request) {
+        CompletableFuture<A> answer = new CompletableFuture<>();
+        loop.execute(() -> probe.pass().thenCompose(passed -> request.get()).whenComplete((value, failure) -> {
+            if (failure == null) {
+                answer.complete(value);
+            } else {
+                answer.completeExceptionally(CompletionFailure.causeOf(failure));
+            }
+        }));
+        return answer;
     }
 
     @Override
@@ -174,22 +183,27 @@ public final class EmulatedLeases implements LeaseStore {
     @Override
     public CompletionStage<LeaseGrant> grant(long ttlMillis) {
         RequestLimits.requireTtl(ttlMillis, guarantees);
-        return ask(() -> leases.grant(ttlMillis));
+        return askForLease(() -> leases.grant(ttlMillis));
     }
 
     @Override
     public CompletionStage<Optional<Long>> renew(long leaseId) {
-        return ask(() -> leases.renew(leaseId, false));
+        return askForLease(() -> leases.renew(leaseId, false));
     }
 
     @Override
     public CompletionStage<Optional<Long>> renewStandby(long leaseId) {
-        return ask(() -> leases.renew(leaseId, true));
+        return askForLease(() -> leases.renew(leaseId, true));
     }
 
     @Override
     public CompletionStage<Void> revoke(long leaseId) {
-        return ask(() -> leases.revoke(leaseId));
+        return askForLease(() -> leases.revoke(leaseId));
+    }
+
+    @Override
+    public CompletionStage<Boolean> endIfAbandoned(long leaseId) {
+        return ask(() -> abandoned.endIfAbandoned(leaseId));
     }
 
     @Override

@@ -8,16 +8,19 @@ package io.mandate.election.store.records;
  * @param lastsMillis how long the lease lasts after this write: the time to live, or longer for a holder that waits
  * @param renewals only so that each renewal writes something else
  * @param lives false for what is left of a lease that has ended
+ * @param writtenAtMillis since 1970 by the holder's wall clock, when it sent this write; 0 if it has not said so. Only
+ *     a hint for {@link AbandonedLeases}. It is an optional last field, which clients that do not know it leave out and
+ *     read past, so that they share elections with those that do
  */
-record LeaseRecord(long leaseId, long ttlMillis, long lastsMillis, long renewals, boolean lives) {
+record LeaseRecord(long leaseId, long ttlMillis, long lastsMillis, long renewals, boolean lives, long writtenAtMillis) {
     private static final String KIND = "mandate-lease-2";
 
-    LeaseRecord renewed(long nextLastsMillis) {
-        return new LeaseRecord(leaseId, ttlMillis, nextLastsMillis, renewals + 1, lives);
+    LeaseRecord renewed(long nextLastsMillis, long nowMillis) {
+        return new LeaseRecord(leaseId, ttlMillis, nextLastsMillis, renewals + 1, lives, nowMillis);
     }
 
     LeaseRecord ended() {
-        return new LeaseRecord(leaseId, ttlMillis, lastsMillis, renewals, false);
+        return new LeaseRecord(leaseId, ttlMillis, lastsMillis, renewals, false, writtenAtMillis);
     }
 
     String content() {
@@ -28,6 +31,7 @@ record LeaseRecord(long leaseId, long ttlMillis, long lastsMillis, long renewals
                 .number(lastsMillis)
                 .number(renewals)
                 .number(lives ? 1 : 0)
+                .number(writtenAtMillis)
                 .toString();
     }
 
@@ -43,6 +47,11 @@ record LeaseRecord(long leaseId, long ttlMillis, long lastsMillis, long renewals
     static LeaseRecord of(String content) {
         RecordText.Reader reader = RecordText.read(content, KIND);
         return new LeaseRecord(
-                reader.number(), reader.number(), reader.number(), reader.number(), reader.number() == 1);
+                reader.number(),
+                reader.number(),
+                reader.number(),
+                reader.number(),
+                reader.number() == 1,
+                reader.isAtEnd() ? 0 : reader.number());
     }
 }

@@ -118,7 +118,16 @@ final class Leases {
     }
 
     private CompletableFuture<Seen> look(long number) {
-        return records.read(nameOf(number)).thenApply(found -> {
+        return note(number, records.read(nameOf(number)));
+    }
+
+    /** For this client's own leases, which must not wait behind its keys. */
+    private CompletableFuture<Seen> lookFirst(long number) {
+        return note(number, records.readFirst(nameOf(number)));
+    }
+
+    private CompletableFuture<Seen> note(long number, CompletableFuture<VersionedRecord> read) {
+        return read.thenApply(found -> {
             Seen before = seen.get(number);
             if (before != null && before.version.equals(found.version())) {
                 return before;
@@ -132,7 +141,7 @@ final class Leases {
     private LeaseRecord parse(long number, VersionedRecord found) {
         if (found.isAbsent()) {
             // Somebody may have deleted the record of a lease whose holder is alive: the next lease is another one.
-            return new LeaseRecord(number + LEASES_MAX * random.nextLong(FIRST_GENERATIONS), 0, 0, 0, false);
+            return new LeaseRecord(number + LEASES_MAX * random.nextLong(FIRST_GENERATIONS), 0, 0, 0, false, 0);
         }
         try {
             return LeaseRecord.of(found.content());
@@ -271,8 +280,10 @@ final class Leases {
                     + records.store() + " are in use: let processes share a lease, or use another table"));
         }
         long among = Math.min(LEASES_MAX, (long) RECORDS_AT_FIRST << round);
-        List<CompletableFuture<Seen>> probes =
-                random.longs(PROBES, 0, among).distinct().mapToObj(this::look).toList();
+        List<CompletableFuture<Seen>> probes = random.longs(PROBES, 0, among)
+                .distinct()
+                .mapToObj(this::lookFirst)
+                .toList();
         return CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> probes.stream()
                         .map(CompletableFuture::join)
@@ -283,8 +294,14 @@ final class Leases {
     }
 
     private CompletableFuture<LeaseGrant> grantAfter(Seen free, long ttlMillis, int round) {
-        LeaseRecord lease = new LeaseRecord(free.lease.leaseId() + LEASES_MAX, ttlMillis, ttlMillis, 0, true);
         Moment sent = loop.now();
+        LeaseRecord lease = new LeaseRecord(
+                free.lease.leaseId() + LEASES_MAX,
+                ttlMillis,
+                ttlMillis,
+                0,
+                true,
+                sent.wallTime().toEpochMilli());
         return write(free.version, lease).thenCompose(written -> {
             if (written.isEmpty()) {
                 return grant(ttlMillis, round + 1);
@@ -313,8 +330,9 @@ final class Leases {
 
     private CompletableFuture<Optional<Long>> renewAt(
             String version, LeaseRecord lease, boolean standby, int attempts) {
-        LeaseRecord renewed = lease.renewed(standby ? STANDBY_TTLS * lease.ttlMillis() : lease.ttlMillis());
         Moment sent = loop.now();
+        long lastsMillis = standby ? STANDBY_TTLS * lease.ttlMillis() : lease.ttlMillis();
+        LeaseRecord renewed = lease.renewed(lastsMillis, sent.wallTime().toEpochMilli());
         held.computeIfPresent(numberOf(lease.leaseId()), (number, last) -> last.replacing(lease));
         return write(version, renewed).thenCompose(written -> {
             if (written.isEmpty()) {
@@ -353,7 +371,7 @@ final class Leases {
                     + records.store() + " changed " + ATTEMPTS_MAX
                     + " times while it was to be written: more than one process renews this lease"));
         }
-        return look(numberOf(leaseId))
+        return lookFirst(numberOf(leaseId))
                 .thenApply(found -> Optional.of(found)
                         .filter(present -> present.lease.leaseId() == leaseId && present.lease.lives()));
     }

@@ -47,6 +47,10 @@ final class RecordText {
             this.text = text;
         }
 
+        boolean isAtEnd() {
+            return at == text.length();
+        }
+
         long number() {
             int end = text.indexOf(' ', at);
             if (end < 0) {

@@ -1,24 +1,29 @@
 package io.mandate.election.store.records;
 
+import io.mandate.election.internal.store.Latency;
+import io.mandate.election.internal.store.SendWindow;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.CompletionFailure;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
-import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
  * The records of a {@link CasStore} as one loop uses them. Answers come on the loop. Records that are asked for in one
- * run of the loop are read in one request, each once. Confined to the loop.
+ * run of the loop are read in one request, each once.
+ *
+ * <p>Requests that grant, renew or end a lease wait for no others. The others are sent as far as a {@link SendWindow}
+ * has room, so that the queue of the adapter, and that of the store, stay short for renewals. Confined to the loop.
  */
 final class Records {
     /** Requests for reads under way at a time. Later reads wait, and are then read together. */
@@ -33,16 +38,35 @@ final class Records {
     private static final long ANSWER_NANOS_MIN = 10_000_000_000L;
     private static final int ANSWER_LATENCIES = 20;
 
+    /** As many as the JDBC store has connections. */
+    private static final int WINDOW_INITIAL = 4;
+
+    private static final int WINDOW_MAX = 256;
+
+    /** The window keeps the queue short enough for the store's shortest TTL, but for none below this. */
+    private static final long TTL_MILLIS_ASSUMED = 1_000;
+
+    /** A write that has not been sent. */
+    private record Write(
+            Supplier<CompletionStage<Optional<String>>> request, CompletableFuture<Optional<String>> answer) {}
+
     private final CasStore store;
     private final Scheduler loop;
-    private final Map<String, CompletableFuture<VersionedRecord>> waiting = new LinkedHashMap<>();
-    private boolean scheduled;
-    private int readsUnderWay;
+    private final SendWindow window;
+    private final Reads first = new Reads(true);
+    private final Reads ordinary = new Reads(false);
+    /** At most one for each record. */
+    private final Queue<Write> writes = new ArrayDeque<>();
+
     private long latencyNanos = LATENCY_NANOS_AT_FIRST;
 
     Records(CasStore store, Scheduler loop) {
         this.store = store;
         this.loop = loop;
+        long ttlNanosMin = Math.max(TTL_MILLIS_ASSUMED, store.guarantees().ttlMillisMin()) * 1_000_000;
+        this.window = new SendWindow(
+                new SendWindow.Limits(WINDOW_INITIAL, WINDOW_INITIAL, WINDOW_MAX, ttlNanosMin / 8, ttlNanosMin / 2),
+                new Latency());
     }
 
     CasGuarantees guarantees() {
@@ -60,53 +84,119 @@ final class Records {
 
     /** A record as it was at a moment after this call. */
     CompletableFuture<VersionedRecord> read(String name) {
-        CompletableFuture<VersionedRecord> answer = waiting.computeIfAbsent(name, asked -> new CompletableFuture<>());
-        if (!scheduled && readsUnderWay < READS_UNDER_WAY_MAX) {
-            scheduled = true;
-            loop.execute(this::sendReads);
-        }
-        return answer;
+        return ordinary.read(name);
     }
 
-    private void sendReads() {
-        scheduled = false;
-        while (!waiting.isEmpty() && readsUnderWay < READS_UNDER_WAY_MAX) {
-            List<String> names = new ArrayList<>();
-            List<CompletableFuture<VersionedRecord>> answers = new ArrayList<>();
-            Iterator<Map.Entry<String, CompletableFuture<VersionedRecord>>> next =
-                    waiting.entrySet().iterator();
-            while (next.hasNext() && names.size() < guarantees().readAllMax()) {
-                Map.Entry<String, CompletableFuture<VersionedRecord>> asked = next.next();
-                names.add(asked.getKey());
-                answers.add(asked.getValue());
-                next.remove();
-            }
-            sendReads(names, answers);
-        }
-    }
-
-    private void sendReads(List<String> names, List<CompletableFuture<VersionedRecord>> answers) {
-        readsUnderWay++;
-        CompletableFuture<List<VersionedRecord>> found = names.size() == 1
-                ? ask(() -> store.read(names.get(0))).thenApply(List::of)
-                : ask(() -> store.readAll(names));
-        found.whenComplete((records, failure) -> {
-            readsUnderWay--;
-            sendReads();
-            for (int i = 0; i < answers.size(); i++) {
-                if (failure == null) {
-                    answers.get(i).complete(records.get(i));
-                } else {
-                    answers.get(i).completeExceptionally(CompletionFailure.causeOf(failure));
-                }
-            }
-        });
+    /** As {@link #read}, for the record of a lease that is to be granted, renewed or revoked. */
+    CompletableFuture<VersionedRecord> readFirst(String name) {
+        return first.read(name);
     }
 
     /** As {@link CasStore#compareAndSet}. */
     CompletableFuture<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary) {
-        return ask(() -> store.compareAndSet(name, expectedVersion, content, summary));
+        Supplier<CompletionStage<Optional<String>>> request =
+                () -> store.compareAndSet(name, expectedVersion, content, summary);
+        if (CasStore.isLease(name)) {
+            return ask(request);
+        }
+        Write write = new Write(request, new CompletableFuture<>());
+        writes.add(write);
+        sendWrites();
+        return write.answer;
+    }
+
+    private void sendWrites() {
+        while (!writes.isEmpty() && window.room(loop.now()) > 0) {
+            Write write = writes.remove();
+            askInWindow(write.request).whenComplete((version, failure) -> {
+                if (failure == null) {
+                    write.answer.complete(version);
+                } else {
+                    write.answer.completeExceptionally(CompletionFailure.causeOf(failure));
+                }
+            });
+        }
+    }
+
+    private <A> CompletableFuture<A> askInWindow(Supplier<CompletionStage<A>> request) {
+        SendWindow.Sent sent = window.sent(1, loop.now());
+        return ask(request).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                window.answered(sent, loop.now());
+            } else {
+                window.failed(sent);
+                failWritesIfStoreIsAway(CompletionFailure.causeOf(failure));
+            }
+            ordinary.plan();
+            sendWrites();
+        });
+    }
+
+    /** In a task of its own: those who wait for them may write again. */
+    private void failWritesIfStoreIsAway(Throwable failure) {
+        if (window.isStoreAway()) {
+            List<Write> futile = List.copyOf(writes);
+            writes.clear();
+            loop.execute(() -> futile.forEach(write -> write.answer.completeExceptionally(failure)));
+        }
+    }
+
+    /** The reads of one urgency. */
+    private final class Reads {
+        private final boolean urgent;
+        private final Map<String, CompletableFuture<VersionedRecord>> waiting = new LinkedHashMap<>();
+        private boolean planned;
+        private int underWay;
+
+        Reads(boolean urgent) {
+            this.urgent = urgent;
+        }
+
+        CompletableFuture<VersionedRecord> read(String name) {
+            CompletableFuture<VersionedRecord> answer =
+                    waiting.computeIfAbsent(name, asked -> new CompletableFuture<>());
+            plan();
+            return answer;
+        }
+
+        void plan() {
+            if (!planned && !waiting.isEmpty()) {
+                planned = true;
+                loop.execute(() -> {
+                    planned = false;
+                    while (!waiting.isEmpty() && maySend()) {
+                        send();
+                    }
+                });
+            }
+        }
+
+        /** One read is allowed in any case, so that reads do not wait for all writes. */
+        private boolean maySend() {
+            return underWay < READS_UNDER_WAY_MAX && (urgent || underWay == 0 || window.room(loop.now()) > 0);
+        }
+
+        private void send() {
+            List<String> names =
+                    waiting.keySet().stream().limit(guarantees().readAllMax()).toList();
+            List<CompletableFuture<VersionedRecord>> answers =
+                    names.stream().map(waiting::remove).toList();
+            Supplier<CompletionStage<List<VersionedRecord>>> request =
+                    () -> names.size() == 1 ? store.read(names.get(0)).thenApply(List::of) : store.readAll(names);
+            underWay++;
+            (urgent ? ask(request) : askInWindow(request)).whenComplete((records, failure) -> {
+                underWay--;
+                for (int i = 0; i < answers.size(); i++) {
+                    if (failure == null) {
+                        answers.get(i).complete(records.get(i));
+                    } else {
+                        answers.get(i).completeExceptionally(CompletionFailure.causeOf(failure));
+                    }
+                }
+                plan();
+            });
+        }
     }
 
     /** As {@link CasStore#watch}, but calls on the loop. */

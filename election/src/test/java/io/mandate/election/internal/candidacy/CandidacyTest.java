@@ -3,6 +3,9 @@ package io.mandate.election.internal.candidacy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.candidacy.CandidacyEffect.Look.Purpose;
+import io.mandate.election.internal.session.Deadline;
+import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -15,13 +18,18 @@ class CandidacyTest {
     private static final long MILLI = 1_000_000;
     private static final Moment START = new Moment(5_000_000_000L, 1_700_000_000_000_000_000L);
     private static final long LEASE = 0xabc;
+    private static final HeldLease HELD = lease(LEASE);
     private static final String OWN = "billing/abc-7-1";
     private static final String NEXT_OWN = "billing/abc-7-2";
 
     private final Candidacy candidacy = new Candidacy(options(0), new SplittableRandom(1));
 
     private static CandidacyOptions options(int priority) {
-        return new CandidacyOptions("billing", 7, priority, 10_000 * MILLI, 500 * MILLI);
+        return new CandidacyOptions("billing", 7, priority, 10_000 * MILLI);
+    }
+
+    private static HeldLease lease(long id) {
+        return new HeldLease(id, new Deadline(Long.MAX_VALUE, Long.MAX_VALUE), START, Long.MAX_VALUE);
     }
 
     private static Moment after(long millis) {
@@ -44,22 +52,23 @@ class CandidacyTest {
     }
 
     private void enter() {
-        on(new CandidacyEvent.LeaseBegan(LEASE), 0);
+        on(new CandidacyEvent.LeaseBegan(HELD), 0);
         assertThat(on(new CandidacyEvent.Campaign(true), 0)).containsExactly(new CandidacyEffect.Enter(1, OWN, LEASE));
     }
 
     /** First in the queue with token 40, at 20 ms. */
     private void lead() {
         enter();
-        assertThat(on(new CandidacyEvent.Entered(1, 40), 10)).containsExactly(new CandidacyEffect.Look(2));
+        assertThat(on(new CandidacyEvent.Entered(1, 40), 10))
+                .containsExactly(new CandidacyEffect.Look(2, Purpose.WAIT));
         assertThat(on(looked(2, entry(OWN, 40)), 20))
-                .containsExactly(new CandidacyEffect.Watch(OWN), new CandidacyEffect.BeginTerm(40));
+                .containsExactly(new CandidacyEffect.Watch(OWN), new CandidacyEffect.BeginTerm(40, HELD));
     }
 
     @Test
     void aCandidateWithoutALeaseEntersTheQueueWhenThereIsOne() {
         assertThat(on(new CandidacyEvent.Campaign(true), 0)).isEmpty();
-        assertThat(on(new CandidacyEvent.LeaseBegan(LEASE), 5))
+        assertThat(on(new CandidacyEvent.LeaseBegan(HELD), 5))
                 .containsExactly(new CandidacyEffect.Enter(1, OWN, LEASE));
     }
 
@@ -93,7 +102,7 @@ class CandidacyTest {
         on(new CandidacyEvent.WorkReturned(false), 50);
         on(new CandidacyEvent.Entered(4, 60), 60);
         assertThat(on(looked(5, withoutLease(OWN, 40), entry(NEXT_OWN, 60)), 70))
-                .contains(new CandidacyEffect.Remove(0, OWN, 40), new CandidacyEffect.BeginTerm(60));
+                .contains(new CandidacyEffect.Remove(0, OWN, 40), new CandidacyEffect.BeginTerm(60, HELD));
     }
 
     @Test
@@ -103,7 +112,7 @@ class CandidacyTest {
         assertThat(on(
                         looked(2, withoutLease("billing/42", 3), withoutLease("billing/2026-11-30", 4), entry(OWN, 40)),
                         20))
-                .contains(new CandidacyEffect.BeginTerm(40));
+                .contains(new CandidacyEffect.BeginTerm(40, HELD));
     }
 
     @Test
@@ -119,7 +128,7 @@ class CandidacyTest {
                                 entry("billing/3", 50)),
                         20))
                 .containsExactly(new CandidacyEffect.Watch("billing/2"));
-        assertThat(on(new CandidacyEvent.Changed(), 30)).containsExactly(new CandidacyEffect.Look(3));
+        assertThat(on(new CandidacyEvent.Changed(), 30)).containsExactly(new CandidacyEffect.Look(3, Purpose.WAIT));
         assertThat(on(looked(3, entry("billing/1", 20), entry(OWN, 40)), 40))
                 .containsExactly(new CandidacyEffect.Watch("billing/1"));
     }
@@ -132,7 +141,7 @@ class CandidacyTest {
                 .mapToObj(creation -> entry("billing/" + creation, creation))
                 .toArray(Entry[]::new);
         assertThat(on(looked(2, others), 20)).isEmpty();
-        assertThat(on(new CandidacyEvent.Tick(), 12_600)).containsExactly(new CandidacyEffect.Look(3));
+        assertThat(on(new CandidacyEvent.Tick(), 12_600)).containsExactly(new CandidacyEffect.Look(3, Purpose.WAIT));
     }
 
     @Test
@@ -141,7 +150,7 @@ class CandidacyTest {
         on(new CandidacyEvent.Entered(1, 40), 10);
         on(looked(2, entry("billing/1", 20), entry(OWN, 40)), 20);
         assertThat(on(new CandidacyEvent.Tick(), 7_000)).isEmpty();
-        assertThat(on(new CandidacyEvent.Tick(), 12_600)).containsExactly(new CandidacyEffect.Look(3));
+        assertThat(on(new CandidacyEvent.Tick(), 12_600)).containsExactly(new CandidacyEffect.Look(3, Purpose.WAIT));
     }
 
     @Test
@@ -150,7 +159,7 @@ class CandidacyTest {
         on(new CandidacyEvent.Entered(1, 40), 10);
         assertThat(on(new CandidacyEvent.Changed(), 11)).isEmpty();
         assertThat(on(looked(2, entry("billing/1", 20), entry(OWN, 40)), 20))
-                .containsExactly(new CandidacyEffect.Watch("billing/1"), new CandidacyEffect.Look(3));
+                .containsExactly(new CandidacyEffect.Watch("billing/1"), new CandidacyEffect.Look(3, Purpose.WAIT));
     }
 
     @Test
@@ -158,16 +167,19 @@ class CandidacyTest {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
         assertThat(on(looked(2, entry("billing/europe/1", 3), entry(OWN, 40)), 20))
-                .contains(new CandidacyEffect.BeginTerm(40));
+                .contains(new CandidacyEffect.BeginTerm(40, HELD));
     }
 
     @Test
-    void anUnansweredEntryIsRequestedAgainWithTheSameKey() {
+    void anEntryIsRequestedAgainWithTheSameKeyOnlyAfterItHasFailed() {
         enter();
+        assertThat(on(new CandidacyEvent.Tick(), 400)).isEmpty();
+        assertThat(on(new CandidacyEvent.Failed(1), 450)).isEmpty();
         assertThat(on(new CandidacyEvent.Tick(), 500)).containsExactly(new CandidacyEffect.Enter(2, OWN, LEASE));
         assertThat(on(new CandidacyEvent.Failed(2), 510)).isEmpty();
-        assertThat(on(new CandidacyEvent.Tick(), 540)).containsExactly(new CandidacyEffect.Enter(3, OWN, LEASE));
-        assertThat(on(new CandidacyEvent.Entered(1, 40), 550)).containsExactly(new CandidacyEffect.Look(4));
+        assertThat(on(new CandidacyEvent.Tick(), 565)).containsExactly(new CandidacyEffect.Enter(3, OWN, LEASE));
+        assertThat(on(new CandidacyEvent.Entered(3, 40), 570))
+                .containsExactly(new CandidacyEffect.Look(4, Purpose.WAIT));
     }
 
     @Test
@@ -197,7 +209,7 @@ class CandidacyTest {
         assertThat(on(new CandidacyEvent.LeaseEnded(TermEnd.STORE_UNREACHABLE), 100))
                 .containsExactly(
                         new CandidacyEffect.Unwatch(), new CandidacyEffect.EndTerm(40, TermEnd.STORE_UNREACHABLE));
-        assertThat(on(new CandidacyEvent.LeaseBegan(0xdef), 200)).isEmpty();
+        assertThat(on(new CandidacyEvent.LeaseBegan(lease(0xdef)), 200)).isEmpty();
         assertThat(on(new CandidacyEvent.WorkReturned(false), 300))
                 .containsExactly(new CandidacyEffect.Enter(3, "billing/def-7-2", 0xdef));
     }
@@ -304,7 +316,7 @@ class CandidacyTest {
 
     @Test
     void aCandidateThatDoesNotWaitLeavesTheQueue() {
-        on(new CandidacyEvent.LeaseBegan(LEASE), 0);
+        on(new CandidacyEvent.LeaseBegan(HELD), 0);
         on(new CandidacyEvent.Campaign(false), 0);
         on(new CandidacyEvent.Entered(1, 40), 10);
         assertThat(on(looked(2, entry("billing/1", 20), entry(OWN, 40)), 20))
@@ -315,23 +327,44 @@ class CandidacyTest {
     @Test
     void resigningBeforeTheEntryIsAnsweredTakesEffectAfterTheAnswer() {
         enter();
-        assertThat(on(new CandidacyEvent.Resign(), 5)).isEmpty();
+        assertThat(on(new CandidacyEvent.Resign(), 5)).containsExactly(new CandidacyEffect.Withdraw());
         assertThat(on(new CandidacyEvent.Entered(1, 40), 10)).containsExactly(new CandidacyEffect.Remove(2, OWN, 40));
+    }
+
+    @Test
+    void aCandidateWhoseEntryWasNeverSentLeavesWithoutARequest() {
+        enter();
+        on(new CandidacyEvent.Resign(), 5);
+        assertThat(on(new CandidacyEvent.Withdrawn(), 5))
+                .containsExactly(new CandidacyEffect.Unwatch(), new CandidacyEffect.Left());
+    }
+
+    @Test
+    void aTermBeginsWithTheLeaseThatItsKeyIsOn() {
+        enter();
+        on(new CandidacyEvent.Entered(1, 40), 10);
+        on(new CandidacyEvent.LeaseEnded(TermEnd.PAUSED), 11);
+        HeldLease next = lease(0xdef);
+        on(new CandidacyEvent.LeaseBegan(next), 12);
+        assertThat(on(looked(2, entry(OWN, 40)), 13)).isEmpty();
+        on(new CandidacyEvent.Entered(3, 50), 14);
+        assertThat(on(looked(4, entry("billing/def-7-2", 50)), 15)).contains(new CandidacyEffect.BeginTerm(50, next));
     }
 
     @Test
     void anEntryThatTookEffectAfterItsSenderLeftIsFoundAndRemoved() {
         enter();
+        on(new CandidacyEvent.Failed(1), 450);
         on(new CandidacyEvent.Tick(), 500);
-        on(new CandidacyEvent.Resign(), 510);
+        assertThat(on(new CandidacyEvent.Resign(), 510)).isEmpty();
         on(new CandidacyEvent.Entered(2, 40), 520);
         assertThat(on(new CandidacyEvent.Removed(3), 530)).contains(new CandidacyEffect.Left());
-        assertThat(on(new CandidacyEvent.Tick(), 10_530)).containsExactly(new CandidacyEffect.Look(4));
-        assertThat(on(looked(4, entry(OWN, 45), entry("billing/1", 47)), 10_540))
+        assertThat(on(new CandidacyEvent.Tick(), 13_000)).containsExactly(new CandidacyEffect.Look(4, Purpose.CHECK));
+        assertThat(on(looked(4, entry(OWN, 45), entry("billing/1", 47)), 13_010))
                 .containsExactly(new CandidacyEffect.Remove(0, OWN, 45));
         // The removal fails: the next candidate would wait behind that key for as long as the lease lives.
-        assertThat(on(new CandidacyEvent.Failed(0), 10_550)).isEmpty();
-        assertThat(on(new CandidacyEvent.Tick(), 25_000)).containsExactly(new CandidacyEffect.Look(5));
+        assertThat(on(new CandidacyEvent.Failed(0), 13_020)).isEmpty();
+        assertThat(on(new CandidacyEvent.Tick(), 26_000)).containsExactly(new CandidacyEffect.Look(5, Purpose.CHECK));
     }
 
     @Test
@@ -347,7 +380,7 @@ class CandidacyTest {
     @Test
     void aPriorityIsReadFromTheKeyAndForeignKeysHaveNone() {
         Candidacy preferred = new Candidacy(options(12), new SplittableRandom(1));
-        preferred.on(new CandidacyEvent.LeaseBegan(LEASE), after(0));
+        preferred.on(new CandidacyEvent.LeaseBegan(HELD), after(0));
         assertThat(preferred.on(new CandidacyEvent.Campaign(true), after(0)))
                 .contains(new CandidacyEffect.Enter(1, "billing/abc-7-1-p12", LEASE));
         assertThat(CandidacyOptions.priorityOf("billing/abc-7-1-p12")).isEqualTo(12);

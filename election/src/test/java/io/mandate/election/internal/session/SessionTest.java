@@ -192,14 +192,24 @@ class SessionTest {
             grants += all(on(new SessionEvent.Tick(), millis), SessionEffect.Grant.class)
                     .size();
         }
-        assertThat(grants).isBetween(10, 20);
+        assertThat(grants).as("one in half a TTL, where there were 60 renewals").isBetween(35, 45);
+    }
+
+    @Test
+    void aLeaseThatIsGivenUpEndsBeforeItIsRevokedAndTheNextIsRequestedAfterAPause() {
+        hold();
+        assertThat(on(new SessionEvent.GiveUp(), 100))
+                .hasSize(3)
+                .startsWith(new SessionEffect.Ended(77, TermEnd.REVOKED), new SessionEffect.Revoke(77));
+        assertThat(all(on(new SessionEvent.Tick(), 1_100), SessionEffect.Grant.class))
+                .hasSize(1);
     }
 
     @Test
     void closingRevokesTheLeaseAndEndsTheSession() {
         hold();
         assertThat(on(new SessionEvent.Close(), 100))
-                .containsExactly(new SessionEffect.Revoke(77), new SessionEffect.Ended(77, TermEnd.RESIGNED));
+                .containsExactly(new SessionEffect.Ended(77, TermEnd.RESIGNED), new SessionEffect.Revoke(77));
         assertThat(on(new SessionEvent.Open(), 200)).isEmpty();
         assertThat(on(new SessionEvent.Tick(), 60_000)).isEmpty();
     }

@@ -17,6 +17,7 @@ import io.mandate.testkit.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -27,7 +28,8 @@ class BatchingStoreTest {
     private final SimulatedStore simulated = new SimulatedStore(time, 1);
     private final VirtualScheduler process = new VirtualScheduler(time, "process");
     private final Counting counting = new Counting(simulated.client(process));
-    private final BatchingStore store = new BatchingStore(counting, process);
+    private final Lanes lanes = new Lanes(counting, process, 2_000, new SplittableRandom(1));
+    private final LeaseStore store = lanes.campaigns();
 
     /** Records the lengths of the batches that reach the store. */
     private static final class Counting extends ForwardingStore {
@@ -73,7 +75,7 @@ class BatchingStoreTest {
         process.execute(() -> IntStream.range(0, 250).forEach(i -> swaps.add(write("e" + i + "/k"))));
         time.runFor(Duration.ofSeconds(5));
 
-        assertThat(counting.writes).containsExactly(100, 100, 50);
+        assertThat(counting.writes).startsWith(16, 32, 64, 100).hasSizeLessThan(7);
         for (int i = 0; i < 250; i++) {
             assertThat(swaps.get(i).join())
                     .isInstanceOfSatisfying(

@@ -1,12 +1,14 @@
 package io.mandate.spring.integration;
 
 import io.mandate.election.DistributedLock;
+import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -58,7 +60,21 @@ public final class MandateLockRegistry implements LockRegistry, AutoCloseable {
             key = "#" + UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
         }
         String name = region + "/" + key;
-        return new TermLock(name, () -> open(name), holdings);
+        return new TermLock(name, () -> open(name), () -> storeAnswers(name), holdings);
+    }
+
+    /** Whether the store answers a read within a second, and has not failed the last request of the locks. */
+    private boolean storeAnswers(String name) {
+        Election probe = builders.get().name(name).join();
+        try {
+            return probe.health().storeFailure().isEmpty()
+                    && probe.history()
+                            .orTimeout(1, TimeUnit.SECONDS)
+                            .handle((terms, failure) -> failure == null)
+                            .join();
+        } finally {
+            probe.closeAsync();
+        }
     }
 
     private DistributedLock open(String name) {

@@ -10,10 +10,14 @@ import java.util.ConcurrentModificationException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.springframework.dao.CannotAcquireLockException;
 
@@ -31,11 +35,13 @@ public final class TermLock implements Lock {
 
     private final String name;
     private final Supplier<DistributedLock> locks;
+    private final BooleanSupplier storeAnswers;
     private final Map<Owner, Holding> holdings;
 
-    TermLock(String name, Supplier<DistributedLock> locks, Map<Owner, Holding> holdings) {
+    TermLock(String name, Supplier<DistributedLock> locks, BooleanSupplier storeAnswers, Map<Owner, Holding> holdings) {
         this.name = name;
         this.locks = locks;
+        this.storeAnswers = storeAnswers;
         this.holdings = holdings;
     }
 
@@ -70,7 +76,8 @@ public final class TermLock implements Lock {
     }
 
     /**
-     * Acquires the lock if no other holds it or waits for it.
+     * Acquires the lock if no other holds it or waits for it. Like {@link DistributedLock#tryAcquire()}, it waits for
+     * the lease of a holder that seems dead to end.
      *
      * @throws CannotAcquireLockException if the store does not answer within 10 s
      */
@@ -81,9 +88,7 @@ public final class TermLock implements Lock {
         }
         DistributedLock lock = locks.get();
         try {
-            hold(lock.tryAcquireAsync()
-                    .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                    .join());
+            hold(whileStoreAnswers(lock.tryAcquireAsync()));
             return true;
         } catch (CancellationException taken) {
             return false;
@@ -93,6 +98,30 @@ public final class TermLock implements Lock {
                     late);
         } finally {
             lock.closeAsync();
+        }
+    }
+
+    /** The answer may take as long as a dead holder's lease lasts, so only a store that fails ends the wait. */
+    private LockHandle whileStoreAnswers(CompletableFuture<LockHandle> attempt) {
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try {
+                    return attempt.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+                } catch (InterruptedException ignoredByTryLock) {
+                    interrupted = true;
+                } catch (ExecutionException failed) {
+                    throw new CompletionException(failed.getCause());
+                } catch (TimeoutException late) {
+                    if (!storeAnswers.getAsBoolean()) {
+                        throw new CompletionException(late);
+                    }
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -1,0 +1,64 @@
+package io.mandate.election.internal.driver;
+
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the answers of a store, and logs once that it fails and once that it answers again. An overloaded store
+ * answers some requests and fails others: that is one outage. Confined to the loop unless a method says otherwise.
+ */
+final class StoreOutages {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
+
+    private final LeaseStore store;
+    private final Scheduler clocks;
+    private final long calmNanos;
+    /** When the last request of the present outage failed; null if there is no outage. */
+    private @Nullable Moment failed;
+
+    private volatile String lastFailure = "";
+
+    /** @param calmNanos an outage is over when no request has failed for so long */
+    StoreOutages(LeaseStore store, Scheduler clocks, long calmNanos) {
+        this.store = store;
+        this.clocks = clocks;
+        this.calmNanos = calmNanos;
+    }
+
+    /** The last failure of the store; empty if it has answered since. From any thread. */
+    String lastFailure() {
+        return lastFailure;
+    }
+
+    void answered() {
+        lastFailure = "";
+        if (failed != null && clocks.now().nanosSince(failed) >= calmNanos) {
+            failed = null;
+            LOG.info("store-answers-again store=\"{}\"", store.guarantees().store());
+        }
+    }
+
+    void failed(Throwable failure) {
+        Throwable cause = CompletionFailure.causeOf(failure);
+        lastFailure = String.valueOf(cause.getMessage());
+        boolean begins = failed == null;
+        failed = clocks.now();
+        if (!begins) {
+            return;
+        }
+        String name = store.guarantees().store();
+        if (store.isClosed()) {
+            LOG.warn("store-closed store=\"{}\" remedy=\"close elections before their store\"", name);
+        } else if (cause instanceof StoreException) {
+            LOG.warn("store-does-not-answer store=\"{}\" cause=\"{}\"", name, lastFailure);
+        } else {
+            LOG.error("store-adapter-failed store=\"{}\"", name, cause);
+        }
+    }
+}

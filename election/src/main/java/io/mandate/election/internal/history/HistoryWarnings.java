@@ -1,0 +1,41 @@
+package io.mandate.election.internal.history;
+
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.time.Seldom;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns for all histories of a loop: what troubles one troubles thousands. Confined to the loop. */
+public final class HistoryWarnings {
+    private static final Logger LOG = LoggerFactory.getLogger(TermHistory.class);
+
+    private final Scheduler clocks;
+    private final BooleanSupplier storeAnswers;
+    private final Seldom notWritten = new Seldom();
+    private final Seldom dropped = new Seldom();
+    private long droppedSoFar;
+
+    /** @param storeAnswers whether the store answers the elections; if it does not, that was logged already */
+    public HistoryWarnings(Scheduler clocks, BooleanSupplier storeAnswers) {
+        this.clocks = clocks;
+        this.storeAnswers = storeAnswers;
+    }
+
+    void notWritten(String election, String cause) {
+        if (storeAnswers.getAsBoolean() && notWritten.allows(clocks.now())) {
+            LOG.warn("history-not-written election={} cause=\"{}\"", election, cause);
+        }
+    }
+
+    /** Those that get no warning are named at the level DEBUG. */
+    void dropped(String election, String cause) {
+        droppedSoFar++;
+        String line = "history-dropped election={} so-far={} cause=\"{}\"";
+        if (dropped.allows(clocks.now())) {
+            LOG.warn(line, election, droppedSoFar, cause);
+        } else {
+            LOG.debug(line, election, droppedSoFar, cause);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.mandate.election.internal.store;
+
+import io.mandate.election.internal.store.SendWindow.Limits;
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.time.Seldom;
+import io.mandate.election.store.LeaseStore;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The ways from a loop to its store, by urgency, so that recovery never costs the lease that it needs (E11). Requests
+ * for the lease take none of them: they are sent at once, and the lanes keep the queue at the store short for them.
+ * Confined to the loop.
+ */
+public final class Lanes {
+    private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);
+
+    private static final int WINDOW_INITIAL = 16;
+    private static final int WINDOW_MAX = 16 * LeaseStore.BATCH_MAX;
+
+    /** Well below the timeouts of adapters, of which the shortest default is a second. */
+    private static final long QUEUE_NANOS_MAX = 400_000_000;
+
+    /** The lanes that yield may make the queue at the store this part as long as campaigns may. */
+    private static final int YIELDING_PART = 8;
+
+    private static final long TIMEOUT_NANOS_MIN = 100_000_000;
+    private static final long TIMEOUT_NANOS_MAX = 2_000_000_000;
+
+    /** Requests that wait for a TTL, and at least so long, are worth a warning. */
+    private static final long OVERLOAD_NANOS_MIN = 2_000_000_000;
+
+    private final LeaseStore store;
+    private final long ttlNanos;
+    private final Lane urgent;
+    private final BatchingStore campaigns;
+    private final BatchingStore polls;
+    private final BatchingStore histories;
+    private final Seldom overloaded = new Seldom();
+
+    /** @param ttlMillis of the lease that the requests must not endanger */
+    public Lanes(LeaseStore adapter, Scheduler loop, long ttlMillis, RandomGenerator random) {
+        this.store = CheckedStore.of(adapter);
+        this.ttlNanos = ttlMillis * 1_000_000;
+        long queueNanos = Math.min(QUEUE_NANOS_MAX, ttlNanos / 8);
+        long timeoutNanos = Math.max(TIMEOUT_NANOS_MIN, Math.min(TIMEOUT_NANOS_MAX, ttlNanos));
+        Latency latency = new Latency();
+        Limits first = new Limits(WINDOW_INITIAL, WINDOW_INITIAL, WINDOW_MAX, queueNanos, ttlNanos / 3);
+        // Polls come all the time, so what their window has learnt is never old.
+        Limits second = yielding(LeaseStore.BATCH_MAX, first);
+        Limits third = yielding(WINDOW_INITIAL, first);
+        this.urgent = new Lane(store, loop, new SendWindow(first, latency), timeoutNanos, random, null);
+        Lane ofPolls = new Lane(store, loop, new SendWindow(second, latency), timeoutNanos, random, urgent);
+        Lane ofHistories = new Lane(store, loop, new SendWindow(third, latency), timeoutNanos, random, ofPolls);
+        this.campaigns = new BatchingStore(store, loop, urgent);
+        this.polls = new BatchingStore(store, loop, ofPolls);
+        this.histories = new BatchingStore(store, loop, ofHistories);
+    }
+
+    private static Limits yielding(int idleMax, Limits to) {
+        return new Limits(to.initial(), idleMax, to.max(), to.queueNanos() / YIELDING_PART, to.targetNanosMax() / 2);
+    }
+
+    /** For requests that somebody waits for: those of campaigns, resignations, schedules and observers. */
+    public LeaseStore campaigns() {
+        return campaigns;
+    }
+
+    /** For the looks of leaders at their own keys, which nearly never find anything new. Yields to campaigns. */
+    public LeaseStore polls() {
+        return polls;
+    }
+
+    /** For histories, which only people read. Yields to all others. */
+    public LeaseStore histories() {
+        return histories;
+    }
+
+    /** Warns, once for all elections, if campaigns wait for long. */
+    public void warnIfOverloaded(Moment now) {
+        int waiting = urgent.waitingLongerThan(Math.max(OVERLOAD_NANOS_MIN, ttlNanos), now);
+        if (waiting > 0 && overloaded.allows(now)) {
+            LOG.warn(
+                    "store-overloaded store=\"{}\" waiting={} consequence=\"campaigns take longer; renewals go first\"",
+                    store.guarantees().store(),
+                    waiting);
+        }
+    }
+}

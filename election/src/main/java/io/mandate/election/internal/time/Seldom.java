@@ -1,0 +1,22 @@
+package io.mandate.election.internal.time;
+
+import org.jspecify.annotations.Nullable;
+
+/** Lets one warning speak for all elections of a loop, once in a minute. Confined to the loop. */
+public final class Seldom {
+    private static final long PAUSE_NANOS = 60_000_000_000L;
+
+    private @Nullable Moment last;
+
+    /** A warning that has not been given yet. */
+    public Seldom() {}
+
+    /** Whether to warn now. */
+    public boolean allows(Moment now) {
+        if (last != null && now.nanosSince(last) < PAUSE_NANOS) {
+            return false;
+        }
+        last = now;
+        return true;
+    }
+}

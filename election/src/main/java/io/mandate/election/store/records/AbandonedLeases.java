@@ -1,0 +1,100 @@
+package io.mandate.election.store.records;
+
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.work.CompletionFailure;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds out whether the holder of a lease is alive, for a caller that would not stay long enough to see the lease end.
+ * Confined to the loop.
+ *
+ * <p>The holder dates each renewal by its wall clock. If the date is recent by this machine's wall clock, the lease is
+ * taken to live. Otherwise it is observed until it is renewed, or until {@link Leases} may end it by this machine's
+ * monotonic clock. So the comparison of two clocks only decides whether to wait. If they disagree, a caller waits for
+ * one renewal in vain, or a dead holder is found out later; no lease ends earlier.
+ */
+final class AbandonedLeases {
+    /** Looks in each TTL: a holder renews three times, and a living one should soon be known as such. */
+    private static final int LOOKS_PER_TTL = 12;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final Leases leases;
+    private final Records records;
+    private final Scheduler loop;
+    /** By lease: all callers share one observation. */
+    private final Map<Long, CompletableFuture<Boolean>> observed = new HashMap<>();
+    /**
+     * When leases whose dates tell nothing were seen to be renewed. Each entry stays for as long as its lease lasts.
+     */
+    private final Map<Long, Moment> seenAliveUntil = new HashMap<>();
+
+    AbandonedLeases(Leases leases, Records records, Scheduler loop) {
+        this.leases = leases;
+        this.records = records;
+        this.loop = loop;
+    }
+
+    /** As {@link io.mandate.election.store.LeaseStore#endIfAbandoned}. */
+    CompletableFuture<Boolean> endIfAbandoned(long leaseId) {
+        if (leases.isKnownToHaveEnded(leaseId)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if (leases.hasTimeLeftHere(leaseId)
+                || leases.lastKnown(leaseId).filter(this::seemsAlive).isPresent()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> verdict = observed.get(leaseId);
+        if (verdict == null) {
+            verdict = new CompletableFuture<>();
+            observed.put(leaseId, verdict);
+            look(leaseId, Optional.empty());
+        }
+        return verdict.copy();
+    }
+
+    private boolean seemsAlive(LeaseRecord lease) {
+        Moment now = loop.now();
+        seenAliveUntil.values().removeIf(until -> until.nanosSince(now) < 0);
+        long ageMillis = now.wallNanos() / NANOS_PER_MILLI - lease.writtenAtMillis();
+        return Math.abs(ageMillis) <= lease.lastsMillis() || seenAliveUntil.containsKey(lease.leaseId());
+    }
+
+    /** @param before the lease at the last look of this observation; empty at the first */
+    private void look(long leaseId, Optional<LeaseRecord> before) {
+        leases.hasEnded(leaseId).whenComplete((ended, failure) -> {
+            Optional<LeaseRecord> found = leases.lastKnown(leaseId);
+            if (failure != null) {
+                verdict(leaseId).completeExceptionally(CompletionFailure.causeOf(failure));
+            } else if (ended || found.isEmpty()) {
+                verdict(leaseId).complete(ended);
+            } else if (seemsAlive(found.get())) {
+                verdict(leaseId).complete(false);
+            } else if (before.isPresent() && !before.equals(found)) {
+                seenAliveUntil.put(leaseId, loop.now().plusNanos(found.get().lastsMillis() * NANOS_PER_MILLI));
+                verdict(leaseId).complete(false);
+            } else {
+                loop.schedule(pauseNanos(found.get()), () -> look(leaseId, found));
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> verdict(long leaseId) {
+        CompletableFuture<Boolean> verdict = observed.remove(leaseId);
+        if (verdict == null) {
+            throw new AssertionError("lease " + Long.toHexString(leaseId) + " is not observed");
+        }
+        return verdict;
+    }
+
+    private long pauseNanos(LeaseRecord lease) {
+        long pauseNanos =
+                NANOS_PER_MILLI * Math.max(records.guarantees().pollMillisMin(), lease.ttlMillis() / LOOKS_PER_TTL);
+        long untilOverNanos = leases.untilOverNanos(lease.leaseId()).orElse(0);
+        return Math.min(pauseNanos, Math.max(0, untilOverNanos)) + NANOS_PER_MILLI;
+    }
+}
