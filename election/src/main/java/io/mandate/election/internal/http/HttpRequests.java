@@ -1,5 +1,6 @@
 package io.mandate.election.internal.http;
 
+import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -8,7 +9,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,7 +34,12 @@ import org.jspecify.annotations.Nullable;
  * limit the connections from a host, for all processes there, as Consul's agents do to 200.
  */
 public final class HttpRequests implements AutoCloseable {
-    private static final int THREADS = 16;
+    /** For leases, and as many for other records. */
+    private static final int UNDER_WAY_MAX = 16;
+
+    /** Those of the slots, of watches, and of overdue requests that still wait for a token. */
+    private static final int THREADS_MAX = 8 * UNDER_WAY_MAX;
+
     private static final long IDLE_SECONDS = 10;
 
     private final String store;
@@ -44,6 +49,7 @@ public final class HttpRequests implements AutoCloseable {
 
     private final AtomicInteger threadsCreated = new AtomicInteger();
     private final ThreadPoolExecutor threads;
+    private final RequestSlots slots;
 
     /** Null after closing. Guarded by this, as are the next fields. */
     private @Nullable HttpClient http;
@@ -71,13 +77,13 @@ public final class HttpRequests implements AutoCloseable {
         this.timeout = timeout;
         this.tls = tls;
         this.remedy = remedy;
+        this.slots = new RequestSlots(store, UNDER_WAY_MAX, timeout);
         this.threads = new ThreadPoolExecutor(
-                THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                     Thread thread = new Thread(task, threadName + "-" + threadsCreated.incrementAndGet());
                     thread.setDaemon(true);
                     return thread;
                 });
-        threads.allowCoreThreadTimeOut(true);
         this.http = open();
     }
 
@@ -109,7 +115,12 @@ public final class HttpRequests implements AutoCloseable {
     public void start(Runnable task) {
         try {
             threads.execute(task);
-        } catch (RejectedExecutionException closed) {
+        } catch (RejectedExecutionException full) {
+            if (!isClosed()) {
+                throw new StoreException(
+                        THREADS_MAX + " threads for " + store + " are blocked: see whether the source of tokens hangs",
+                        full);
+            }
             task.run();
         }
     }
@@ -117,23 +128,35 @@ public final class HttpRequests implements AutoCloseable {
     /**
      * Sends a request. The answer may have any status; without one, the stage fails with a {@link StoreException}.
      *
+     * @param forLease whether it goes before the requests for other records
      * @param request is made on a thread of this object, and may block
      */
-    public CompletableFuture<HttpResponse<String>> ask(Supplier<HttpRequest> request) {
+    public CompletableFuture<HttpResponse<String>> ask(boolean forLease, Supplier<HttpRequest> request) {
         CompletableFuture<HttpResponse<String>> answer = new CompletableFuture<>();
         long timeoutNanos = timeout.toNanos();
-        start(() -> {
-            try {
-                if (!answer.isDone()) {
-                    answer.complete(askNow(request.get(), timeoutNanos));
-                }
-            } catch (RuntimeException failed) {
-                answer.completeExceptionally(failed);
-            }
-        });
+        long endNanos = System.nanoTime() + timeoutNanos;
+        slots.send(
+                forLease,
+                answer,
+                () -> start(() -> {
+                    try {
+                        http(); // After closing, nobody is asked for a token.
+                        HttpRequest made = request.get();
+                        if (!answer.isDone()) {
+                            answer.complete(askNow(made, endNanos - System.nanoTime()));
+                        }
+                    } catch (RuntimeException failed) {
+                        answer.completeExceptionally(failed);
+                    }
+                }));
         return answer.orTimeout(timeoutNanos, TimeUnit.NANOSECONDS).exceptionally(failure -> {
             throw failure instanceof StoreException known ? known : failed(failure);
         });
+    }
+
+    /** As {@link #ask(boolean, Supplier)}, for a request that is not for a lease. */
+    public CompletableFuture<HttpResponse<String>> ask(Supplier<HttpRequest> request) {
+        return ask(false, request);
     }
 
     /**
@@ -144,7 +167,7 @@ public final class HttpRequests implements AutoCloseable {
     public HttpResponse<String> askNow(HttpRequest request, long limitNanos) {
         HttpClient used = http();
         long sentNanos = System.nanoTime();
-        CompletableFuture<HttpResponse<String>> answer = used.sendAsync(request, BodyHandlers.ofString());
+        CompletableFuture<HttpResponse<String>> answer = used.sendAsync(request, AnswerText::of);
         try {
             HttpResponse<String> response = answer.get(limitNanos, TimeUnit.NANOSECONDS);
             answered(used);
@@ -210,8 +233,8 @@ public final class HttpRequests implements AutoCloseable {
             last = http;
             http = null;
         }
-        // Those that wait fail at once.
-        threads.shutdownNow().forEach(Runnable::run);
+        // Those that are under way fail at once, and hand their slots to those that wait, which fail too.
+        threads.shutdownNow();
         // Since Java 21. Before, the threads of a client end after it has become garbage.
         if (last instanceof AutoCloseable closeable) {
             try {

@@ -1,5 +1,6 @@
 package io.mandate.store.aws;
 
+import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -23,7 +24,12 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
  * @param <C> the client of a service
  */
 public final class AwsRequests<C> implements AutoCloseable {
+    /** For leases, and as many for other records: together they fit into the SDK's default pool of 50 connections. */
+    private static final int UNDER_WAY_MAX = 24;
+
+    /** While the SDK blocks, requests time out and their slots go to the next ones. */
     private static final int WAITING_MAX = 1_000;
+
     private static final long IDLE_SECONDS_MAX = 10;
 
     private static final class Asked<A> {
@@ -37,6 +43,7 @@ public final class AwsRequests<C> implements AutoCloseable {
     private final AwsRequestOverrideConfiguration limits;
     private final AwsRequestOverrideConfiguration sentOnce;
     private final Set<Asked<?>> unanswered = ConcurrentHashMap.newKeySet();
+    private final RequestSlots slots;
     private final ThreadPoolExecutor thread;
     private volatile boolean closed;
 
@@ -50,6 +57,7 @@ public final class AwsRequests<C> implements AutoCloseable {
         this.client = client;
         this.failures = failures;
         this.timeoutMillis = failures.timeout().toMillis();
+        this.slots = new RequestSlots(failures.store(), UNDER_WAY_MAX, failures.timeout());
         this.limits = AwsRequestOverrideConfiguration.builder()
                 .apiCallTimeout(failures.timeout())
                 .build();
@@ -82,17 +90,27 @@ public final class AwsRequests<C> implements AutoCloseable {
      * @param request in messages, such as "write an item"
      */
     public <A> CompletableFuture<A> ask(String request, Function<C, CompletionStage<A>> question) {
+        return ask(false, request, question);
+    }
+
+    /** As {@link #ask(String, Function)}; a request for a lease goes before those for other records. */
+    public <A> CompletableFuture<A> ask(boolean forLease, String request, Function<C, CompletionStage<A>> question) {
         Asked<A> asked = new Asked<>();
         unanswered.add(asked);
         if (closed) {
             asked.answer.completeExceptionally(closed());
         }
-        try {
-            thread.execute(() -> send(question, asked));
-        } catch (RejectedExecutionException full) {
-            asked.answer.completeExceptionally(new StoreException(
-                    WAITING_MAX + " requests to " + failures.store() + " wait to be sent: ask for less at a time"));
-        }
+        slots.send(forLease, asked.answer, () -> {
+            try {
+                thread.execute(() -> send(question, asked));
+            } catch (RejectedExecutionException full) {
+                asked.answer.completeExceptionally(
+                        closed
+                                ? closed()
+                                : new StoreException(WAITING_MAX + " requests to " + failures.store()
+                                        + " wait to be sent: ask for less at a time"));
+            }
+        });
         return asked.answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).handle((value, failure) -> {
             unanswered.remove(asked);
             if (failure == null) {

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,6 +24,12 @@ import software.amazon.awssdk.regions.Region;
  */
 public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     private static final long CLOSE_MILLIS_MAX = 1_000;
+
+    /** Each connection of the pool that has gone silent would cost a request its timeout. */
+    private static final Duration CONNECTION_IDLE_MAX = Duration.ofSeconds(5);
+
+    /** By default a connection that is in use is kept for ever, wherever the name of the endpoint leads by now. */
+    private static final Duration CONNECTION_TTL = Duration.ofMinutes(1);
 
     private final String threadName;
     private final Function<EventLoopGroup, C> build;
@@ -47,7 +54,10 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
 
     private static <C extends SdkClient, B extends AwsAsyncClientBuilder<B, C> & AwsClientBuilder<B, C>> C build(
             B builder, AwsLocation location, EventLoopGroup network) {
-        builder.httpClientBuilder(NettyNioAsyncHttpClient.builder().eventLoopGroup(SdkEventLoopGroup.create(network)));
+        builder.httpClientBuilder(NettyNioAsyncHttpClient.builder()
+                .eventLoopGroup(SdkEventLoopGroup.create(network))
+                .connectionMaxIdleTime(CONNECTION_IDLE_MAX)
+                .connectionTimeToLive(CONNECTION_TTL));
         // Answers are only handed on.
         builder.asyncConfiguration(settings ->
                 settings.advancedOption(SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR, Runnable::run));

@@ -2,6 +2,7 @@ package io.mandate.store.azure;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -63,6 +64,11 @@ public record AzureBlobOptions(
                     + endpoint.toString().replaceFirst("(?s)[?#].*|//.*@", "…")
                     + "' is not in the form https://account.blob.core.windows.net: give what 'az storage account show"
                     + " --query primaryEndpoints.blob' prints");
+        }
+        if (String.valueOf(endpoint.getHost()).toLowerCase(Locale.ROOT).startsWith(account + "-secondary.")) {
+            throw new IllegalArgumentException(
+                    "the endpoint '" + endpoint + "' is the account's copy in a second region,"
+                            + " which lags and would name leaders that have gone: leave out '-secondary'");
         }
         requireBetween("timeout", TIMEOUT_MIN, timeout);
         requireBetween("pause between polls", Duration.ZERO, pollPauseMin);

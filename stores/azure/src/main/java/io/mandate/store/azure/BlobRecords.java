@@ -60,7 +60,7 @@ final class BlobRecords implements CasStore {
 
     @Override
     public CompletionStage<VersionedRecord> read(String name) {
-        return send(request("GET", name, "")).thenApply(answer -> {
+        return send(name, request("GET", name, "")).thenApply(answer -> {
             if (answer.statusCode() == OK) {
                 return new VersionedRecord(answer.body(), version(answer));
             }
@@ -80,7 +80,7 @@ final class BlobRecords implements CasStore {
         BlobRequest conditional = expectedVersion.isEmpty()
                 ? write.withHeader("If-None-Match", "*")
                 : write.withHeader("If-Match", expectedVersion);
-        return send(conditional).thenApply(answer -> {
+        return send(name, conditional).thenApply(answer -> {
             if (answer.statusCode() == CREATED) {
                 return Optional.of(version(answer));
             }
@@ -96,11 +96,13 @@ final class BlobRecords implements CasStore {
     }
 
     /** The date is that of the moment at which the request leaves, because Azure refuses old ones. */
-    private CompletableFuture<HttpResponse<String>> send(BlobRequest request) {
-        return requests.ask(() -> authorization
-                .apply(request.withHeader("x-ms-version", PROTOCOL)
-                        .withHeader("x-ms-date", DATE.format(ZonedDateTime.now(ZoneOffset.UTC))))
-                .toHttp());
+    private CompletableFuture<HttpResponse<String>> send(String name, BlobRequest request) {
+        return requests.ask(
+                CasStore.isLease(name),
+                () -> authorization
+                        .apply(request.withHeader("x-ms-version", PROTOCOL)
+                                .withHeader("x-ms-date", DATE.format(ZonedDateTime.now(ZoneOffset.UTC))))
+                        .toHttp());
     }
 
     private String version(HttpResponse<String> answer) {

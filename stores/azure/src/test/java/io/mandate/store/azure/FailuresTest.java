@@ -55,4 +55,11 @@ class FailuresTest {
     void aWriteWithoutAVersionIsNoSuccess() throws IOException {
         assertThat(failureOfWrite(new ScriptedServer(201, "", ""))).contains("answered without an ETag");
     }
+
+    @Test
+    void theEndpointOfTheSecondRegionIsRefused() {
+        AzureBlobOptions options = AzureBlobOptions.of("account", "elections");
+        assertThatThrownBy(() -> options.withEndpoint(URI.create("https://account-secondary.blob.core.windows.net")))
+                .hasMessageContaining("leave out '-secondary'");
+    }
 }

@@ -4,6 +4,7 @@ import io.mandate.election.store.records.CasStore;
 import io.mandate.testkit.CasStoreConformance;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -30,5 +31,10 @@ class RecordsConformanceTest extends CasStoreConformance {
     @Override
     protected CasStore connect(InetSocketAddress address) {
         return new BlobRecords(Azurite.options(address));
+    }
+
+    @Override
+    protected CasStore connect(InetSocketAddress address, Duration timeout) {
+        return new BlobRecords(Azurite.options(address).withTimeout(timeout));
     }
 }

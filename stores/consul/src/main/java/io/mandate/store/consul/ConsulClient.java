@@ -43,8 +43,8 @@ final class ConsulClient implements AutoCloseable {
      *
      * @param pathAndQuery with at least one parameter
      */
-    CompletableFuture<HttpResponse<String>> ask(String method, String pathAndQuery, String body) {
-        return requests.ask(() -> request(method, pathAndQuery, body));
+    CompletableFuture<HttpResponse<String>> ask(boolean forLease, String method, String pathAndQuery, String body) {
+        return requests.ask(forLease, () -> request(method, pathAndQuery, body));
     }
 
     /**

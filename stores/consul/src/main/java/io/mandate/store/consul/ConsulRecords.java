@@ -65,15 +65,17 @@ final class ConsulRecords implements CasStore {
         String operations = names.stream()
                 .map(name -> "{\"KV\":{\"Verb\":\"get-tree\",\"Key\":\"" + keyOf(name) + "\"}}")
                 .collect(Collectors.joining(",", "[", "]"));
-        return client.ask("PUT", "/v1/txn?consistent", operations).thenApply(answer -> {
-            Map<String, VersionedRecord> found = new HashMap<>();
-            for (KvEntry entry : entries("read", answer)) {
-                found.put(entry.key(), new VersionedRecord(entry.value(), entry.modifyIndex()));
-            }
-            return names.stream()
-                    .map(name -> found.getOrDefault(keyOf(name), VersionedRecord.ABSENT))
-                    .toList();
-        });
+        return client.ask(names.stream().allMatch(CasStore::isLease), "PUT", "/v1/txn?consistent", operations)
+                .thenApply(answer -> {
+                    requireWholeAndCurrent(answer);
+                    Map<String, VersionedRecord> found = new HashMap<>();
+                    for (KvEntry entry : entries("read", answer)) {
+                        found.put(entry.key(), new VersionedRecord(entry.value(), entry.modifyIndex()));
+                    }
+                    return names.stream()
+                            .map(name -> found.getOrDefault(keyOf(name), VersionedRecord.ABSENT))
+                            .toList();
+                });
     }
 
     @Override
@@ -82,12 +84,29 @@ final class ConsulRecords implements CasStore {
         String value = Base64.getEncoder().encodeToString(content.getBytes(StandardCharsets.UTF_8));
         String operation = "[{\"KV\":{\"Verb\":\"cas\",\"Key\":\"" + keyOf(name) + "\",\"Value\":\"" + value
                 + "\",\"Index\":" + (expectedVersion.isEmpty() ? "0" : expectedVersion) + "}}]";
-        return client.ask("PUT", "/v1/txn?", operation).thenApply(answer -> {
+        return client.ask(CasStore.isLease(name), "PUT", "/v1/txn?", operation).thenApply(answer -> {
             if (answer.statusCode() == CONFLICT && answer.body().contains("index is stale")) {
                 return Optional.empty();
             }
             return Optional.of(entries("write", answer).get(0).modifyIndex());
         });
+    }
+
+    /** Both kinds of answer look like any other but for a header, and would make a lease that is held seem free. */
+    private void requireWholeAndCurrent(HttpResponse<String> answer) {
+        if (answer.headers().allValues("X-Consul-Results-Filtered-By-ACLs").contains("true")) {
+            throw new StoreException(guarantees.store() + " has hidden records from this client: " + forThePolicy());
+        }
+        if (answer.headers().allValues("X-Consul-Effective-Consistency").contains("stale")) {
+            throw new StoreException(
+                    guarantees.store() + " has answered a consistent read with a stale one: see whether"
+                            + " a proxy changes the query of /v1/txn");
+        }
+    }
+
+    private String forThePolicy() {
+        return "give this client an ACL token with the policy that this creates: consul acl policy create"
+                + " -name mandate -rules 'key_prefix \"" + options.root() + "/\" { policy = \"write\" }'";
     }
 
     private List<KvEntry> entries(String request, HttpResponse<String> answer) {
@@ -102,8 +121,7 @@ final class ConsulRecords implements CasStore {
         String text = answer.body().replaceAll("\\s+", " ");
         String remedy;
         if (answer.statusCode() == FORBIDDEN || text.contains("Permission denied")) {
-            remedy = "give this client an ACL token with the policy that this creates: consul acl policy create"
-                    + " -name mandate -rules 'key_prefix \"" + options.root() + "/\" { policy = \"write\" }'";
+            remedy = forThePolicy();
         } else if (answer.statusCode() >= SERVER_ERROR) {
             remedy = "see whether most of its servers run";
         } else {

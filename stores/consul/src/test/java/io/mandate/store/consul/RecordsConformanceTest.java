@@ -31,6 +31,12 @@ class RecordsConformanceTest extends CasStoreConformance {
     }
 
     @Override
+    protected CasStore connect(InetSocketAddress address, Duration timeout) {
+        return new ConsulRecords(ConsulOptions.of(URI.create("http://127.0.0.1:" + address.getPort()))
+                .withTimeout(timeout));
+    }
+
+    @Override
     public String product() throws IOException, InterruptedException {
         return CLUSTER.product();
     }

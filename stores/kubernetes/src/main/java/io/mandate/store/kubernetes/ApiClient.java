@@ -1,14 +1,16 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.election.internal.http.AnswerText;
 import io.mandate.election.internal.http.BearerToken;
 import io.mandate.election.internal.http.HttpRequests;
+import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ApiClient implements AutoCloseable {
-    /** Each has a connection of its own. The others wait, because the server has other clients too. */
+    /** For leases, and as many for other records. Each has a connection. The server has other clients too. */
     private static final int UNDER_WAY_MAX = 16;
 
     private static final long IDLE_THREAD_SECONDS = 10;
@@ -47,7 +49,7 @@ final class ApiClient implements AutoCloseable {
             this::thread,
             new ThreadPoolExecutor.DiscardPolicy());
 
-    private final Slots slots = new Slots(UNDER_WAY_MAX, executor);
+    private final RequestSlots slots;
     private final Connections connections;
     private final String server;
     private final String name;
@@ -57,6 +59,7 @@ final class ApiClient implements AutoCloseable {
         this.options = options;
         this.server = options.server().toString().replaceFirst("/+$", "");
         this.name = "Kubernetes at " + server + ", namespace " + options.namespace();
+        this.slots = new RequestSlots(name, UNDER_WAY_MAX, options.timeout());
         this.tokens = new BearerToken(name, options.token());
         // With HTTP/2 all requests would share a connection, and Java's client does not notice when it is dead.
         this.connections = new Connections(() -> HttpClient.newBuilder()
@@ -81,27 +84,25 @@ final class ApiClient implements AutoCloseable {
      * Sends a request. The answer may have any status; without one, the stage fails with a {@link StoreException}
      * within the timeout.
      *
+     * @param forLease whether it goes before the requests for other records
      * @param path below the address of the server
      * @param body in JSON; empty for none
      */
-    CompletableFuture<Answer> send(String method, String path, String body) {
-        Call call = new Call(method, path, body, BodyHandlers.ofString());
+    CompletableFuture<Answer> send(boolean forLease, String method, String path, String body) {
+        Call call = new Call(method, path, body, AnswerText::of);
         call.answer.orTimeout(options.timeout().toNanos(), TimeUnit.NANOSECONDS);
-        return begin(
-                call,
-                () -> slots.begin(() -> {
-                    call.answer.whenComplete((answer, failure) -> slots.end());
-                    call.run();
-                }));
+        return begin(call, () -> slots.send(forLease, call.answer, () -> executor.execute(call)));
     }
 
     /**
-     * Sends a request whose answer comes line by line, for as long as the server likes. The stage completes at its end.
+     * Sends a request whose answer comes line by line, and completes the stage at its end.
      *
+     * @param limit after which the server should have ended it; a request timeout later it is taken for silent
      * @param line gets each line of an answer with status 200
      */
-    CompletableFuture<Void> stream(String path, Consumer<String> line) {
+    CompletableFuture<Void> stream(String path, Duration limit, Consumer<String> line) {
         Call call = new Call("GET", path, "", new LineHandler(line));
+        call.answer.orTimeout(limit.plus(options.timeout()).toNanos(), TimeUnit.NANOSECONDS);
         connections.add(call.answer);
         return begin(call, () -> executor.execute(call)).thenAccept(answer -> {
             if (answer.status() != Answer.OK) {

@@ -2,6 +2,7 @@ package io.mandate.store.kubernetes;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,9 @@ import org.slf4j.LoggerFactory;
 final class KindWatch {
     private static final Logger LOG = LoggerFactory.getLogger(KindWatch.class);
     private static final int ANSWER_SECONDS = 50;
+
+    /** An answer that goes on for so much longer has lost its connection without a reset. */
+    private static final int LATE_SECONDS_MAX = 5;
 
     /** Makes the server begin with all objects that exist. */
     private static final String BEGINNING = "0";
@@ -61,7 +65,8 @@ final class KindWatch {
             open = true;
             String query = "&watch=true&allowWatchBookmarks=true&timeoutSeconds=" + ANSWER_SECONDS + "&resourceVersion="
                     + resourceVersion;
-            api.stream(objects + query, this::receive).whenComplete((end, failure) -> ended(failure));
+            api.stream(objects + query, Duration.ofSeconds(ANSWER_SECONDS + LATE_SECONDS_MAX), this::receive)
+                    .whenComplete((end, failure) -> ended(failure));
         }
     }
 

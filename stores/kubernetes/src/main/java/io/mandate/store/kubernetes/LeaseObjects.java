@@ -91,19 +91,20 @@ final class LeaseObjects implements CasStore {
 
     @Override
     public CompletionStage<VersionedRecord> read(String name) {
-        return api.send("GET", objects + "/" + object(name), "").thenApply(answer -> {
-            if (answer.refuses("NotFound")) {
-                return new VersionedRecord("", ABSENT, epochAt(answer.date()));
-            }
-            Json metadata = metadata(answer, Answer.OK);
-            String content = metadata.text("annotations", CONTENT);
-            if (content.isEmpty()) {
-                throw new StoreException("Lease " + object(name) + " of " + api.name() + " has no annotation " + CONTENT
-                        + " and so is not Mandate's: choose another prefix, or delete it");
-            }
-            return new VersionedRecord(
-                    content, version(metadata), epochAt(Instant.parse(metadata.text("creationTimestamp"))));
-        });
+        return api.send(CasStore.isLease(name), "GET", objects + "/" + object(name), "")
+                .thenApply(answer -> {
+                    if (answer.refuses("NotFound")) {
+                        return new VersionedRecord("", ABSENT, epochAt(answer.date()));
+                    }
+                    Json metadata = metadata(answer, Answer.OK);
+                    String content = metadata.text("annotations", CONTENT);
+                    if (content.isEmpty()) {
+                        throw new StoreException("Lease " + object(name) + " of " + api.name() + " has no annotation "
+                                + CONTENT + " and so is not Mandate's: choose another prefix, or delete it");
+                    }
+                    return new VersionedRecord(
+                            content, version(metadata), epochAt(Instant.parse(metadata.text("creationTimestamp"))));
+                });
     }
 
     /** Of the Lease that a successful answer holds. */
@@ -143,7 +144,8 @@ final class LeaseObjects implements CasStore {
         }
         String lease =
                 Json.write(Map.of("apiVersion", API_VERSION, "kind", "Lease", "metadata", metadata, "spec", forPeople));
-        return (creates ? api.send("POST", objects, lease) : api.send("PUT", objects + "/" + object(name), lease))
+        String path = creates ? objects : objects + "/" + object(name);
+        return api.send(CasStore.isLease(name), creates ? "POST" : "PUT", path, lease)
                 .thenApply(answer -> WRITE_REFUSED.stream().anyMatch(answer::refuses)
                         ? Optional.empty()
                         : Optional.of(version(metadata(answer, creates ? Answer.CREATED : Answer.OK))));

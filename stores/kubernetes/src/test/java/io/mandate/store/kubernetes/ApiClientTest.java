@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
@@ -49,8 +50,8 @@ class ApiClientTest {
     void aTokenThatIsRefusedIsReadAgainAndTheRequestSentAgain() {
         acceptOnly("second");
         try (ApiClient client = client(LONG, oneAfterTheOther("first", "second"))) {
-            assertThat(client.send("PUT", "/", "{}").join().status()).isEqualTo(200);
-            assertThat(client.send("PUT", "/", "{}").join().status()).isEqualTo(200);
+            assertThat(client.send(false, "PUT", "/", "{}").join().status()).isEqualTo(200);
+            assertThat(client.send(false, "PUT", "/", "{}").join().status()).isEqualTo(200);
         }
 
         assertThat(tokens()).containsExactly("Bearer first", "Bearer second", "Bearer second");
@@ -60,7 +61,7 @@ class ApiClientTest {
     void aTokenThatStaysRefusedIsSentOnce() {
         acceptOnly("another");
         try (ApiClient client = client(LONG, () -> "expired")) {
-            assertThat(client.send("GET", "/", "").join().status()).isEqualTo(401);
+            assertThat(client.send(false, "GET", "/", "").join().status()).isEqualTo(401);
         }
 
         assertThat(tokens()).containsExactly("Bearer expired");
@@ -70,7 +71,7 @@ class ApiClientTest {
     void newTokensAreTriedOnce() {
         acceptOnly("another");
         try (ApiClient client = client(LONG, oneAfterTheOther("first", "second", "third"))) {
-            assertThat(client.send("GET", "/", "").join().status()).isEqualTo(401);
+            assertThat(client.send(false, "GET", "/", "").join().status()).isEqualTo(401);
         }
 
         assertThat(tokens()).containsExactly("Bearer first", "Bearer second");
@@ -81,7 +82,7 @@ class ApiClientTest {
         try (ApiClient client = client(LONG, () -> {
             throw new IllegalStateException("aws: command not found");
         })) {
-            assertThatThrownBy(client.send("GET", "/", "")::join)
+            assertThatThrownBy(client.send(false, "GET", "/", "")::join)
                     .hasCauseInstanceOf(StoreException.class)
                     .hasMessageContaining("token")
                     .hasMessageContaining("aws: command not found");
@@ -93,7 +94,7 @@ class ApiClientTest {
     @Test
     void aTokenWithALineBreakIsRefusedAndNotQuoted() {
         try (ApiClient client = client(LONG, () -> "secret\nsecret")) {
-            assertThatThrownBy(client.send("GET", "/", "")::join)
+            assertThatThrownBy(client.send(false, "GET", "/", "")::join)
                     .hasCauseInstanceOf(StoreException.class)
                     .hasMessageContaining("blanks")
                     .hasMessageNotContaining("secret");
@@ -107,7 +108,7 @@ class ApiClientTest {
             reply(exchange, server.requests.size() == 1 ? 429 : 200, "");
         });
         try (ApiClient client = client(LONG, () -> "")) {
-            assertThat(client.send("PUT", "/", "{}").join().status()).isEqualTo(200);
+            assertThat(client.send(false, "PUT", "/", "{}").join().status()).isEqualTo(200);
         }
 
         assertThat(server.requests).hasSize(2);
@@ -120,7 +121,7 @@ class ApiClientTest {
             reply(exchange, 429, "");
         });
         try (ApiClient client = client(LONG, () -> "")) {
-            assertThat(client.send("PUT", "/", "{}").join().status()).isEqualTo(429);
+            assertThat(client.send(false, "PUT", "/", "{}").join().status()).isEqualTo(429);
         }
 
         assertThat(server.requests).hasSize(1);
@@ -130,7 +131,7 @@ class ApiClientTest {
     void aRequestWithoutAnAnswerFailsInTimeAndIsNotRepeated() {
         server.become((request, exchange) -> {});
         try (ApiClient client = client(SHORT, () -> "")) {
-            assertThatThrownBy(client.send("PUT", "/", "{}")::join)
+            assertThatThrownBy(client.send(false, "PUT", "/", "{}")::join)
                     .hasCauseInstanceOf(StoreException.class)
                     .hasMessageContaining(client.name())
                     .hasMessageContaining("300 ms");
@@ -147,7 +148,7 @@ class ApiClientTest {
             exchange.getResponseBody().flush();
         });
         try (ApiClient client = client(SHORT, () -> "")) {
-            assertThatThrownBy(client.send("GET", "/", "")::join).hasCauseInstanceOf(StoreException.class);
+            assertThatThrownBy(client.send(false, "GET", "/", "")::join).hasCauseInstanceOf(StoreException.class);
         }
     }
 
@@ -155,7 +156,7 @@ class ApiClientTest {
     void aConnectionThatBreaksLeavesTheOutcomeOpenAndTheWriteIsNotRepeated() {
         server.become((request, exchange) -> exchange.close());
         try (ApiClient client = client(LONG, () -> "")) {
-            assertThatThrownBy(client.send("PUT", "/", "{}")::join)
+            assertThatThrownBy(client.send(false, "PUT", "/", "{}")::join)
                     .hasCauseInstanceOf(StoreException.class)
                     .hasMessageContaining("cannot be reached");
         }
@@ -183,7 +184,10 @@ class ApiClientTest {
     }
 
     private static void sendAll(ApiClient client, int count) {
-        Stream.generate(() -> client.send("GET", "/", "")).limit(count).toList().forEach(CompletableFuture::join);
+        Stream.generate(() -> client.send(false, "GET", "/", ""))
+                .limit(count)
+                .toList()
+                .forEach(CompletableFuture::join);
     }
 
     private static void await(CountDownLatch latch) {
@@ -208,13 +212,13 @@ class ApiClientTest {
                         .withTimeout(Duration.ofSeconds(3)))) {
             sendAll(client, 8);
             server.become((request, exchange) -> exchange.sendResponseHeaders(200, 0));
-            CompletableFuture<Void> stream = client.stream("/", line -> {});
+            CompletableFuture<Void> stream = client.stream("/", LONG, line -> {});
             eventually("the stream has begun", () -> server.requests.size() == 9);
             server.become(always(200, ""));
 
             relay.forgetConnections();
 
-            assertThatThrownBy(client.send("GET", "/", "")::join).hasMessageContaining("3000 ms");
+            assertThatThrownBy(client.send(false, "GET", "/", "")::join).hasMessageContaining("3000 ms");
             sendAll(client, 8);
             assertThatThrownBy(stream::join).hasCauseInstanceOf(StoreException.class);
         }
@@ -224,8 +228,8 @@ class ApiClientTest {
     void closingFailsWhatIsUnderWayAndLeavesNoThread() {
         server.become((request, exchange) -> {});
         ApiClient client = client(LONG, () -> "");
-        CompletableFuture<Answer> request = client.send("GET", "/", "");
-        CompletableFuture<Void> stream = client.stream("/", line -> {});
+        CompletableFuture<Answer> request = client.send(false, "GET", "/", "");
+        CompletableFuture<Void> stream = client.stream("/", LONG, line -> {});
         eventually("both requests have arrived", () -> server.requests.size() == 2);
         assertThat(ownThreads()).isNotEmpty();
 
@@ -237,7 +241,7 @@ class ApiClientTest {
         assertThatThrownBy(stream::join)
                 .hasCauseInstanceOf(StoreException.class)
                 .hasMessageContaining("closed");
-        assertThatThrownBy(client.send("GET", "/", "")::join).hasMessageContaining("closed");
+        assertThatThrownBy(client.send(false, "GET", "/", "")::join).hasMessageContaining("closed");
         eventually("its threads have ended", () -> {
             // Before Java 21, the thread of an HTTP client ends when the client is garbage.
             System.gc();
@@ -250,5 +254,33 @@ class ApiClientTest {
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("mandate-kubernetes") || name.startsWith("HttpClient"))
                 .toList();
+    }
+
+    @Test
+    void aLeaseDoesNotWaitForOtherRecords() {
+        server.become((request, exchange) -> {
+            if (request.path().equals("/lease")) {
+                reply(exchange, 200, "");
+            }
+        });
+        try (ApiClient client = client(LONG, () -> "")) {
+            List<CompletableFuture<Answer>> others = Stream.generate(() -> client.send(false, "GET", "/keys", ""))
+                    .limit(40)
+                    .toList();
+
+            assertThat(client.send(true, "GET", "/lease", "").join().status()).isEqualTo(200);
+            assertThat(others).noneMatch(CompletableFuture::isDone);
+        }
+    }
+
+    @Test
+    void aStreamThatOutlastsItsLimitIsTakenForSilent() {
+        server.become((request, exchange) -> exchange.sendResponseHeaders(200, 0));
+        try (ApiClient client = client(Duration.ofMillis(100), () -> "")) {
+            assertThat(client.stream("/", Duration.ofMillis(100), line -> {}))
+                    .failsWithin(LONG)
+                    .withThrowableOfType(ExecutionException.class)
+                    .withCauseInstanceOf(StoreException.class);
+        }
     }
 }

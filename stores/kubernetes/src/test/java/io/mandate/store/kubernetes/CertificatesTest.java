@@ -59,7 +59,7 @@ class CertificatesTest {
 
     private static int status(KubernetesOptions options) {
         try (ApiClient client = new ApiClient(options)) {
-            return client.send("GET", "/", "").join().status();
+            return client.send(false, "GET", "/", "").join().status();
         }
     }
 

@@ -6,6 +6,7 @@ import io.mandate.testkit.CasStoreConformance;
 import io.mandate.testkit.StoreConformance;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -45,6 +46,11 @@ abstract class ConformanceOnKubernetes {
         @Override
         protected CasStore connect(InetSocketAddress address) throws IOException {
             return new LeaseObjects(cluster.options("admin", address.getPort()));
+        }
+
+        @Override
+        protected CasStore connect(InetSocketAddress address, Duration timeout) throws IOException {
+            return new LeaseObjects(cluster.options("admin", address.getPort()).withTimeout(timeout));
         }
     }
 

@@ -80,6 +80,7 @@ final class S3Records implements CasStore {
                 .overrideConfiguration(requests.limits())
                 .build();
         return requests.ask(
+                CasStore.isLease(name),
                 "read an object",
                 client -> client.getObject(request, AsyncResponseTransformer.toBytes())
                         .handle((found, failure) -> {
@@ -117,6 +118,7 @@ final class S3Records implements CasStore {
         }
         AsyncRequestBody body = AsyncRequestBody.fromString(UUID.randomUUID() + "\n" + content);
         return requests.ask(
+                CasStore.isLease(name),
                 "write an object",
                 client -> client.putObject(request.build(), body).handle((written, failure) -> {
                     if (failure == null) {

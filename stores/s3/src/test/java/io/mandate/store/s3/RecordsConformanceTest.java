@@ -39,4 +39,9 @@ class RecordsConformanceTest extends CasStoreConformance {
     protected CasStore connect(InetSocketAddress address) {
         return new S3Records(S3Store.client(S3Server.location(address)), OPTIONS);
     }
+
+    @Override
+    protected CasStore connect(InetSocketAddress address, Duration timeout) {
+        return new S3Records(S3Store.client(S3Server.location(address)), OPTIONS.withTimeout(timeout));
+    }
 }

@@ -1,5 +1,6 @@
 package io.mandate.store.zookeeper;
 
+import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,9 @@ final class Connection implements AutoCloseable {
     /** A connection that breaks earlier is a failure too: a login is refused after connecting. */
     private static final long SUCCESS_NANOS = 2_000_000_000;
 
+    /** For leases, and as many for other records. A server answers in order, so a renewal waits for no more. */
+    private static final int UNDER_WAY_MAX = 32;
+
     private static final class Request<A> {
         final Function<ZooKeeper, CompletionStage<A>> question;
         final CompletableFuture<A> answer = new CompletableFuture<>();
@@ -59,6 +63,9 @@ final class Connection implements AutoCloseable {
         }
 
         void sendOver(Link link) {
+            if (answer.isDone()) {
+                return;
+            }
             sentOver = link;
             question.apply(link.client).whenComplete((value, failure) -> {
                 link.heardNanos = System.nanoTime();
@@ -108,6 +115,7 @@ final class Connection implements AutoCloseable {
     private final ZKClientConfig config;
     private final Consumer<ZooKeeper> begun;
     private final int timeoutMillis;
+    private final RequestSlots slots;
 
     // The fields below are guarded by this. New links are created under the lock, so their events find them here.
     private final Set<Request<?>> waiting = new LinkedHashSet<>();
@@ -129,6 +137,7 @@ final class Connection implements AutoCloseable {
         this.config = config;
         this.begun = begun;
         this.timeoutMillis = (int) options.timeout().toMillis();
+        this.slots = new RequestSlots(store, UNDER_WAY_MAX, options.timeout());
         start(this::open);
     }
 
@@ -140,24 +149,29 @@ final class Connection implements AutoCloseable {
     }
 
     /** Sends a request, now or when there is a connection. The answer fails after the timeout. */
-    <A> CompletableFuture<A> ask(Function<ZooKeeper, CompletionStage<A>> question) {
+    <A> CompletableFuture<A> ask(boolean forLease, Function<ZooKeeper, CompletionStage<A>> question) {
         Request<A> request = new Request<>(question);
-        Link present;
-        synchronized (this) {
-            if (closed) {
-                return CompletableFuture.failedFuture(closedHere());
-            }
-            present = connected ? link : null;
-            if (present == null) {
-                waiting.add(request);
-            }
-        }
-        if (present != null) {
-            request.sendOver(present);
-        }
+        slots.send(forLease, request.answer, () -> send(request));
         return request.answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).exceptionally(failure -> {
             throw failure instanceof TimeoutException ? late(request) : new CompletionException(failure);
         });
+    }
+
+    private void send(Request<?> request) {
+        Link present;
+        synchronized (this) {
+            present = connected ? link : null;
+            if (present == null && !closed) {
+                waiting.removeIf(earlier -> earlier.answer.isDone());
+                waiting.add(request);
+                return;
+            }
+        }
+        if (present == null) {
+            request.answer.completeExceptionally(closedHere());
+        } else {
+            request.sendOver(present);
+        }
     }
 
     private StoreException late(Request<?> request) {
@@ -165,6 +179,10 @@ final class Connection implements AutoCloseable {
         if (over == null) {
             synchronized (this) {
                 waiting.remove(request);
+                if (connected) {
+                    return new StoreException("a request to " + store + " was not sent within " + timeoutMillis
+                            + " ms, because earlier ones had no answer: see whether its servers are overloaded");
+                }
                 return new StoreException("no server of " + store + " has accepted a connection within "
                         + timeoutMillis + " ms" + problem
                         + ": see whether these are their addresses, and whether most of them run");
@@ -207,8 +225,9 @@ final class Connection implements AutoCloseable {
             unsent = List.copyOf(waiting);
             waiting.clear();
         }
-        begun.accept(opened.client);
+        // Renewals must not wait for thousands of watches to be set again.
         unsent.forEach(request -> request.sendOver(opened));
+        begun.accept(opened.client);
     }
 
     private void lost(Link broken, KeeperState state) {

@@ -75,9 +75,12 @@ final class ZooKeeperRecords implements CasStore {
 
     @Override
     public CompletableFuture<List<VersionedRecord>> readAll(List<String> names) {
-        return connection.ask(client -> readBarrier(client)
-                .thenCombine(
-                        RequestLimits.oneByOne(names, name -> read(client, pathOf(name))), (passed, found) -> found));
+        return connection.ask(
+                names.stream().allMatch(CasStore::isLease),
+                client -> readBarrier(client)
+                        .thenCombine(
+                                RequestLimits.oneByOne(names, name -> read(client, pathOf(name))),
+                                (passed, found) -> found));
     }
 
     /** A check that fails is committed like one that holds. */
@@ -119,9 +122,11 @@ final class ZooKeeperRecords implements CasStore {
     public CompletionStage<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary) {
         byte[] bytes = content.getBytes(StandardCharsets.UTF_8);
-        return connection.ask(client -> expectedVersion.isEmpty()
-                ? create(client, pathOf(name), bytes)
-                : replace(client, pathOf(name), ZnodeVersion.parse(expectedVersion), bytes));
+        return connection.ask(
+                CasStore.isLease(name),
+                client -> expectedVersion.isEmpty()
+                        ? create(client, pathOf(name), bytes)
+                        : replace(client, pathOf(name), ZnodeVersion.parse(expectedVersion), bytes));
     }
 
     /** Creates a znode, and those above it that are missing. */

@@ -33,7 +33,7 @@ class LostConnectionTest {
     }
 
     private ZooKeeper client() {
-        return Answers.await(() -> records.connection.ask(CompletableFuture::completedFuture));
+        return Answers.await(() -> records.connection.ask(false, CompletableFuture::completedFuture));
     }
 
     private static int serverOf(ZooKeeper client) {

@@ -30,6 +30,12 @@ class RecordsConformanceTest extends CasStoreConformance {
     }
 
     @Override
+    protected CasStore connect(InetSocketAddress address, Duration timeout) {
+        return new ZooKeeperRecords(
+                ZooKeeperOptions.of("127.0.0.1:" + address.getPort()).withTimeout(timeout));
+    }
+
+    @Override
     public String product() {
         return ENSEMBLE.product();
     }

@@ -1,0 +1,81 @@
+package io.mandate.election.internal.http;
+
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpResponse.ResponseInfo;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the body of an answer as text, and closes the connection if the server says that it is unfit.
+ *
+ * <p>Java's client keeps a connection for as long as it is used. It would stay with a server that has lost its cluster,
+ * or has become a secondary, although the name or the load balancer leads to another one by now. The only way to close
+ * one of its connections is to cancel a body before the client has seen its end.
+ */
+public final class AnswerText implements BodySubscriber<String> {
+    private static final int FORBIDDEN = 403;
+    private static final int MISDIRECTED = 421;
+    private static final int SERVER_ERROR = 500;
+
+    private final BodySubscriber<String> text = BodySubscribers.ofString(StandardCharsets.UTF_8);
+    private long bytesLeft;
+    private Flow.@Nullable Subscription subscription;
+
+    /** @param bytes after which the body counts as complete */
+    private AnswerText(long bytes) {
+        this.bytesLeft = bytes;
+    }
+
+    /** A {@link java.net.http.HttpResponse.BodyHandler}. Of an error without a length, the first part is read. */
+    public static BodySubscriber<String> of(ResponseInfo head) {
+        int status = head.statusCode();
+        return status == FORBIDDEN || status == MISDIRECTED || status >= SERVER_ERROR
+                ? new AnswerText(
+                        head.headers().firstValueAsLong("Content-Length").orElse(1))
+                : BodyHandlers.ofString().apply(head);
+    }
+
+    @Override
+    public CompletionStage<String> getBody() {
+        return text.getBody();
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription given) {
+        subscription = given;
+        text.onSubscribe(given);
+        closeIfComplete();
+    }
+
+    @Override
+    public void onNext(List<ByteBuffer> parts) {
+        bytesLeft -= parts.stream().mapToLong(ByteBuffer::remaining).sum();
+        text.onNext(parts);
+        closeIfComplete();
+    }
+
+    private void closeIfComplete() {
+        Flow.Subscription open = subscription;
+        if (bytesLeft <= 0 && open != null) {
+            subscription = null;
+            text.onComplete();
+            open.cancel();
+        }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        text.onError(failure);
+    }
+
+    @Override
+    public void onComplete() {
+        text.onComplete();
+    }
+}

@@ -1,0 +1,151 @@
+package io.mandate.election.store;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the requests that an adapter has under way; the others wait for their turn. Requests for leases have slots of
+ * their own, so they never wait for those of other records. Thread-safe.
+ *
+ * <p>A request that has spent most of its timeout waiting is not sent. Under overload every request gets its turn at
+ * the last moment, so the store would work on nothing but requests whose answers come too late. A request for a lease
+ * is sent for as long as any of its timeout is left.
+ *
+ * @since 0.2
+ */
+public final class RequestSlots {
+    /** Requests for leases are never refused: only their timeout bounds how many wait. */
+    static final int WAITING_MAX = 10_000;
+
+    /** A request is sent if one in so many parts of its timeout is left. */
+    private static final int TIMEOUT_PARTS = 4;
+
+    private final String store;
+    private final LongSupplier nanoTime;
+    private final Lane leases;
+    private final Lane others;
+
+    /**
+     * With all slots free.
+     *
+     * @param store its name in messages
+     * @param count how many requests may be under way for leases, and how many for other records
+     * @param timeout of a request
+     */
+    public RequestSlots(String store, int count, Duration timeout) {
+        this(store, count, timeout, System::nanoTime);
+    }
+
+    RequestSlots(String store, int count, Duration timeout, LongSupplier nanoTime) {
+        if (count < 1) {
+            throw new IllegalArgumentException(count + " slots for requests to " + store + ": choose 1 or more");
+        }
+        this.store = store;
+        this.nanoTime = nanoTime;
+        this.leases = new Lane(count, Integer.MAX_VALUE, timeout);
+        this.others = new Lane(count, WAITING_MAX, timeout.minus(timeout.dividedBy(TIMEOUT_PARTS)));
+    }
+
+    /**
+     * Sends a request now, or when it has its turn, unless its answer is complete by then.
+     *
+     * @param answer frees the slot when it completes, which the caller ensures by a timeout; fails with a
+     *     {@link StoreException} if the request is not sent because others wait
+     * @param send must not block: it runs on this thread, or on one that completes another answer
+     */
+    public void send(boolean forLease, CompletableFuture<?> answer, Runnable send) {
+        Lane lane = forLease ? leases : others;
+        Request request = new Request(answer, send, nanoTime.getAsLong());
+        if (!lane.add(request)) {
+            answer.completeExceptionally(new StoreException(
+                    WAITING_MAX + " requests to " + store + " wait to be sent: ask for less at a time"));
+            return;
+        }
+        answer.whenComplete((value, failure) -> lane.end(request));
+        lane.sendWaiting();
+    }
+
+    private static final class Request {
+        final CompletableFuture<?> answer;
+        final Runnable send;
+        final long askedNanos;
+
+        Request(CompletableFuture<?> answer, Runnable send, long askedNanos) {
+            this.answer = answer;
+            this.send = send;
+            this.askedNanos = askedNanos;
+        }
+    }
+
+    private final class Lane {
+        private final int waitingMax;
+        private final long waitNanosMax;
+        private final Set<Request> waiting = new LinkedHashSet<>();
+        private int free;
+
+        /** One thread sends at a time, in a loop: an answer that completes at once must not deepen the stack. */
+        private boolean sending;
+
+        Lane(int count, int waitingMax, Duration waitMax) {
+            this.waitNanosMax = waitMax.toNanos();
+            this.free = count;
+            this.waitingMax = waitingMax;
+        }
+
+        synchronized boolean add(Request request) {
+            return waiting.size() < waitingMax && waiting.add(request);
+        }
+
+        void end(Request request) {
+            synchronized (this) {
+                if (!waiting.remove(request)) {
+                    free++;
+                }
+            }
+            sendWaiting();
+        }
+
+        void sendWaiting() {
+            synchronized (this) {
+                if (sending) {
+                    return;
+                }
+                sending = true;
+            }
+            for (Request next = take(); next != null; next = take()) {
+                try {
+                    begin(next);
+                } catch (RuntimeException | Error failed) {
+                    next.answer.completeExceptionally(failed);
+                }
+            }
+        }
+
+        private synchronized @Nullable Request take() {
+            if (free == 0 || waiting.isEmpty()) {
+                sending = false;
+                return null;
+            }
+            Request first = waiting.iterator().next();
+            waiting.remove(first);
+            free--;
+            return first;
+        }
+
+        private void begin(Request request) {
+            long waitedNanos = nanoTime.getAsLong() - request.askedNanos;
+            if (waitedNanos > waitNanosMax) {
+                request.answer.completeExceptionally(new StoreException("a request to " + store
+                        + " was not sent, because it has waited " + TimeUnit.NANOSECONDS.toMillis(waitedNanos)
+                        + " ms for earlier ones: see whether the store is overloaded, or allow it more time"));
+            } else if (!request.answer.isDone()) {
+                request.send.run();
+            }
+        }
+    }
+}
