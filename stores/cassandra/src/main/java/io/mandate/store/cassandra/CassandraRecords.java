@@ -41,7 +41,10 @@ final class CassandraRecords implements CasStore {
 
     @Override
     public CompletionStage<VersionedRecord> read(String name) {
-        return requests.ask("read a record", table -> table.read(name).thenApply(answer -> record(name, answer.one())));
+        return requests.ask(
+                CasStore.isLease(name),
+                "read a record",
+                table -> table.read(name).thenApply(answer -> record(name, answer.one())));
     }
 
     private VersionedRecord record(String name, @Nullable Row row) {
@@ -63,6 +66,7 @@ final class CassandraRecords implements CasStore {
         UUID expected = expectedVersion.isEmpty() ? null : UUID.fromString(expectedVersion);
         UUID version = UUID.randomUUID();
         return requests.ask(
+                CasStore.isLease(name),
                 "write a record",
                 table -> table.write(name, expected, version, content, summary)
                         .thenApply(answer -> outcome(answer, version)));

@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
@@ -23,19 +24,21 @@ import org.jspecify.annotations.Nullable;
  * @param prefix of the names of its records
  */
 record RecordTable(CqlSession session, String prefix, PreparedStatement select, PreparedStatement update) {
-    private static final String KEYSPACE = "SELECT keyspace_name FROM system_schema.keyspaces WHERE keyspace_name = ?";
+    private static final String KEYSPACE = "SELECT durable_writes FROM system_schema.keyspaces WHERE keyspace_name = ?";
 
     /** Examines the keyspace, and prepares the statements. */
     static CompletionStage<RecordTable> open(CqlSession session, CassandraOptions options) {
         SimpleStatement keyspace =
                 SimpleStatement.newInstance(KEYSPACE, options.keyspace()).setTimeout(options.timeout());
         return session.executeAsync(keyspace).thenCompose(found -> {
-            if (found.one() == null) {
+            Row row = found.one();
+            if (row == null) {
                 throw new StoreException("there is no " + options.store() + ": run 'CREATE KEYSPACE "
                         + options.keyspaceCql() + " WITH replication = {'class': 'NetworkTopologyStrategy', '"
                         + datacenterOf(found) + "': 3}', or with 1 instead of 3 if there is a single node");
             }
-            return prepare(session, options, options.perDatacenter() ? datacenterOf(found) + "/" : "");
+            String prefix = options.perDatacenter() ? datacenterOf(found) + "/" : "";
+            return Durability.require(session, options, row).thenCompose(safe -> prepare(session, options, prefix));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.store.cassandra;
 
+import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -7,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,9 @@ final class Requests implements AutoCloseable {
     /** More than the driver takes on a busy machine to connect to one node after another. */
     private static final long OPEN_MILLIS_MAX = 8_000;
 
+    /** For leases, and as many for other records: far fewer than the 1,024 at which the driver refuses requests. */
+    private static final int UNDER_WAY_MAX = 128;
+
     private static final class Asked<A> {
         final CompletableFuture<A> answer = new CompletableFuture<>();
     }
@@ -24,6 +29,7 @@ final class Requests implements AutoCloseable {
     private final CassandraOptions options;
     private final SessionSource sessions;
     private final Failures failures;
+    private final RequestSlots slots;
     private final Set<Asked<?>> unanswered = ConcurrentHashMap.newKeySet();
     private @Nullable CompletableFuture<RecordTable> table;
     private volatile boolean closed;
@@ -33,6 +39,7 @@ final class Requests implements AutoCloseable {
         this.options = options;
         this.sessions = sessions;
         this.failures = new Failures(options);
+        this.slots = new RequestSlots(options.store(), UNDER_WAY_MAX, options.timeout());
     }
 
     /** The table is examined again after a failure only. */
@@ -44,7 +51,7 @@ final class Requests implements AutoCloseable {
     }
 
     /** @param request in messages, such as "write a record" */
-    <A> CompletableFuture<A> ask(String request, Function<RecordTable, CompletionStage<A>> question) {
+    <A> CompletableFuture<A> ask(boolean forLease, String request, Function<RecordTable, CompletionStage<A>> question) {
         Asked<A> asked = new Asked<>();
         unanswered.add(asked);
         if (closed) {
@@ -52,7 +59,7 @@ final class Requests implements AutoCloseable {
         } else {
             table().copy()
                     .orTimeout(OPEN_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                    .thenCompose(question)
+                    .thenCompose(open -> inTurn(forLease, asked, () -> question.apply(open)))
                     .whenComplete((value, failure) -> {
                         if (failure == null) {
                             asked.answer.complete(value);
@@ -62,6 +69,23 @@ final class Requests implements AutoCloseable {
                     });
         }
         return asked.answer.whenComplete((value, failure) -> unanswered.remove(asked));
+    }
+
+    private <A> CompletableFuture<A> inTurn(boolean forLease, Asked<A> asked, Supplier<CompletionStage<A>> send) {
+        CompletableFuture<A> sent = new CompletableFuture<>();
+        // A request that has failed by closing is not sent any more.
+        asked.answer.whenComplete((value, failure) -> sent.cancel(false));
+        slots.send(
+                forLease,
+                sent,
+                () -> send.get().whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        sent.complete(value);
+                    } else {
+                        sent.completeExceptionally(failure);
+                    }
+                }));
+        return sent;
     }
 
     private StoreException closed() {

@@ -224,4 +224,32 @@ class CassandraStoreTest {
                 .filter(thread -> thread.getName().matches("s[0-9]+-.*|mandate-cassandra.*"))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
+
+    @Test
+    void aKeyspaceOrATableThatWouldForgetRecordsIsRefusedUntilTheStatementsInTheMessagesHaveRun() {
+        Cluster.define(
+                ADMINISTRATOR,
+                "CREATE KEYSPACE forgetful WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}"
+                        + " AND durable_writes = false");
+        Cluster.define(
+                ADMINISTRATOR,
+                "CREATE TABLE forgetful.mandate (name text PRIMARY KEY, version uuid, content text, summary text)"
+                        + " WITH default_time_to_live = 60");
+        try (CasStore store = asAdministrator(options("forgetful"))) {
+            for (String setting : List.of("durable_writes = false", "default_time_to_live = 60")) {
+                String message = failure(store.read("keys/1"));
+                assertThat(message).contains(setting);
+                Cluster.define(ADMINISTRATOR, message.replaceAll(".*'(.*)'.*", "$1"));
+            }
+            assertThat(store.read("keys/1").toCompletableFuture().join().isAbsent())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aVariantOfPaxosWithoutLinearizableReadsIsRefused() {
+        assertThatThrownBy(() -> Durability.requireSafe(
+                        options("app"), Map.of("paxos_variant", "v2_without_linearizable_reads")))
+                .hasMessageContainingAll("paxos_variant: v2_without_linearizable_reads", "set it to v2");
+    }
 }

@@ -9,6 +9,7 @@ import io.mandate.testkit.CasStoreConformance;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -49,6 +50,13 @@ class RecordsConformanceTest extends CasStoreConformance {
                 .orElseThrow();
         SESSIONS.add(session);
         return new CassandraRecords(SessionSource.of(session), OPTIONS);
+    }
+
+    @Override
+    protected CasStore connect(InetSocketAddress address, Duration timeout) {
+        return new CassandraRecords(
+                new OwnSession(List.of(address), Map.of(OwnSession.USER, "app", OwnSession.PASSWORD, "secret")),
+                OPTIONS.withTimeout(timeout));
     }
 
     private static Optional<CqlSession> tryOpen(InetSocketAddress address) {

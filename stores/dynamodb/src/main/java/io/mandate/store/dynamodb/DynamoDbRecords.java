@@ -31,6 +31,9 @@ final class DynamoDbRecords implements CasStore {
     private static final String CONTENT = "content";
     private static final String SUMMARY = "summary";
 
+    /** Global tables of version 2017.11.29 add it to each item. Their description names no replicas. */
+    private static final String REPLICATED_FROM = "aws:rep:updateregion";
+
     private static final long TTL_MILLIS_MIN = 2_000;
 
     private final DynamoDbOptions options;
@@ -44,7 +47,7 @@ final class DynamoDbRecords implements CasStore {
                 "mandate-dynamodb",
                 client,
                 new AwsFailures(options.store(), "DynamoDB", options.timeout(), code -> remedy(options, code)));
-        this.table = new Table(requests, options);
+        this.table = new Table(requests, options, System::nanoTime);
     }
 
     private static String remedy(DynamoDbOptions options, String code) {
@@ -93,7 +96,10 @@ final class DynamoDbRecords implements CasStore {
                                 .build()))
                 .overrideConfiguration(requests.limits())
                 .build();
-        return requests.ask("read " + keys.size() + " items", client -> client.batchGetItem(request))
+        return requests.ask(
+                        keys.stream().map(Table::nameOf).allMatch(CasStore::isLease),
+                        "read " + keys.size() + " items",
+                        client -> client.batchGetItem(request))
                 .thenCompose(answer -> {
                     answer.responses()
                             .getOrDefault(options.table(), List.of())
@@ -118,6 +124,12 @@ final class DynamoDbRecords implements CasStore {
         if (content == null || version == null) {
             throw new StoreException("item " + Table.nameOf(item) + " of " + options.store()
                     + " was not written by Mandate: give it a table of its own");
+        }
+        if (item.containsKey(REPLICATED_FROM)) {
+            throw new StoreException("item " + Table.nameOf(item) + " of " + options.store() + " has the attribute "
+                    + REPLICATED_FROM
+                    + " of a global table, and two regions may accept different writes, so there could"
+                    + " be 2 leaders: use a table in one region");
         }
         return new VersionedRecord(content.s(), version.s());
     }
@@ -146,6 +158,7 @@ final class DynamoDbRecords implements CasStore {
 
     private CompletionStage<Optional<String>> write(PutItemRequest request, String version) {
         return requests.ask(
+                CasStore.isLease(Table.nameOf(request.item())),
                 "write an item",
                 client -> client.putItem(request).handle((written, failure) -> {
                     if (failure == null) {

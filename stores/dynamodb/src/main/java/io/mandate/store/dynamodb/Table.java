@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
@@ -24,7 +26,10 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
-/** The table of a store: makes sure, before the first request, that it is there and can hold records. Thread-safe. */
+/**
+ * The table of a store: makes sure that it is there and can hold records, before the first request and every minute
+ * while there are requests: replicas can be added at any time. Thread-safe.
+ */
 final class Table {
     /** The only attribute of its key. */
     static final String KEY = "name";
@@ -37,11 +42,16 @@ final class Table {
             .attributeType(ScalarAttributeType.S)
             .build();
 
+    static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final AwsRequests<DynamoDbAsyncClient> requests;
     private final DynamoDbOptions options;
+    private final LongSupplier nanoTime;
     private @Nullable CompletableFuture<Boolean> last;
+    private long describedNanos;
 
-    Table(AwsRequests<DynamoDbAsyncClient> requests, DynamoDbOptions options) {
+    Table(AwsRequests<DynamoDbAsyncClient> requests, DynamoDbOptions options, LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.requests = requests;
         this.options = options;
     }
@@ -54,12 +64,24 @@ final class Table {
         return Objects.requireNonNull(item.get(KEY)).s();
     }
 
-    /** Completes if the table can be used. It is looked at again after a failure only. */
+    /** Completes if the table can be used. */
     synchronized CompletableFuture<Boolean> ready() {
-        if (last == null || last.isCompletedExceptionally()) {
-            last = describe().thenCompose(found -> found.map(this::check).orElseGet(this::create));
+        CompletableFuture<Boolean> known = last;
+        long nowNanos = nanoTime.getAsLong();
+        if (known == null || known.isCompletedExceptionally()) {
+            known = describe().thenCompose(found -> found.map(this::check).orElseGet(this::create));
+            last = known;
+            describedNanos = nowNanos;
+        } else if (nowNanos - describedNanos >= RECHECK_NANOS) {
+            describedNanos = nowNanos;
+            // Renewals do not wait for it, and go on if it fails: only a description can disprove the last one.
+            describe().thenAccept(found -> found.map(this::check).ifPresent(this::remember));
         }
-        return last;
+        return known;
+    }
+
+    private synchronized void remember(CompletableFuture<Boolean> verdict) {
+        last = verdict;
     }
 
     /** Empty if there is no table, and it may be created. */
@@ -69,6 +91,7 @@ final class Table {
                 .overrideConfiguration(requests.limits())
                 .build();
         return requests.ask(
+                true, // Leases wait for it, too.
                 "describe the table",
                 client -> client.describeTable(request).handle((answer, failure) -> {
                     if (failure == null) {

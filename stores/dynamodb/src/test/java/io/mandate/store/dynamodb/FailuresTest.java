@@ -1,17 +1,23 @@
 package io.mandate.store.dynamodb;
 
 import static io.mandate.store.dynamodb.Answers.failure;
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
+import io.mandate.store.aws.AwsClient;
+import io.mandate.store.aws.AwsFailures;
 import io.mandate.store.aws.AwsLocation;
+import io.mandate.store.aws.AwsRequests;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 
 /** What a user reads when DynamoDB does not do what it is asked for. */
 class FailuresTest {
@@ -106,6 +112,40 @@ class FailuresTest {
                                 new AwsLocation("eu-central-1", "http://127.0.0.1:" + silent.getLocalPort())),
                         OPTIONS.withTimeout(Duration.ofMillis(500)))) {
             assertThat(failure(store.read("keys/1"))).contains("did not describe the table: no answer within 500 ms");
+        }
+    }
+
+    @Test
+    void aTableThatGetsReplicasLaterIsRefusedFromThenOn() throws Exception {
+        AtomicLong nanos = new AtomicLong();
+        try (ScriptedServer server =
+                        new ScriptedServer().describe(", \"Replicas\": [{\"RegionName\": \"us-east-1\"}]");
+                DynamoDbAsyncClient client = Dynalite.client(server.address());
+                AwsRequests<DynamoDbAsyncClient> requests = new AwsRequests<>(
+                        "test",
+                        AwsClient.of(client),
+                        new AwsFailures("table", "DynamoDB", OPTIONS.timeout(), code -> ""))) {
+            Table table = new Table(requests, OPTIONS, nanos::get);
+            assertThat(table.ready().join()).isTrue();
+
+            nanos.addAndGet(Table.RECHECK_NANOS);
+
+            eventually(
+                    "the refusal",
+                    () -> table.ready()
+                            .handle((ready, refused) -> refused != null)
+                            .join());
+            assertThat(failure(table.ready())).contains("has replicas in [us-east-1]");
+        }
+    }
+
+    @Test
+    void anItemOfAGlobalTableOfTheOldVersionIsRefused() throws Exception {
+        try (ScriptedServer server = new ScriptedServer().answer("BatchGetItem", 200, """
+                        {"Responses": {"mandate": [{"name": {"S": "keys/1"}, "version": {"S": "v"},
+                          "content": {"S": "c"}, "aws:rep:updateregion": {"S": "us-east-1"}}]}}""");
+                CasStore store = connect(server)) {
+            assertThat(failure(store.read("keys/1"))).contains("of a global table", "use a table in one region");
         }
     }
 }

@@ -2,9 +2,11 @@ package io.mandate.store.dynamodb;
 
 import io.mandate.election.store.records.CasStore;
 import io.mandate.store.aws.AwsClient;
+import io.mandate.store.aws.AwsLocation;
 import io.mandate.testkit.CasStoreConformance;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -46,6 +48,13 @@ class RecordsConformanceTest extends CasStoreConformance {
         DynamoDbAsyncClient client = Dynalite.client(address);
         CLIENTS.add(client);
         return new DynamoDbRecords(AwsClient.of(client), OPTIONS);
+    }
+
+    @Override
+    protected CasStore connect(InetSocketAddress address, Duration timeout) {
+        return new DynamoDbRecords(
+                DynamoDbStore.client(new AwsLocation("eu-central-1", Dynalite.url(address))),
+                OPTIONS.withTimeout(timeout));
     }
 
     @AfterAll

@@ -31,9 +31,14 @@ final class ScriptedServer implements AutoCloseable {
 
     /** @param more members of the table's description, each after a comma */
     ScriptedServer(String more) throws IOException {
-        answer("DescribeTable", 200, TABLE.formatted(more));
+        describe(more);
         server.createContext("/", this::handle);
         server.start();
+    }
+
+    /** Adds a description of the table, with more members. */
+    ScriptedServer describe(String more) {
+        return answer("DescribeTable", 200, TABLE.formatted(more));
     }
 
     /** Adds an answer to an operation. The last one is repeated. */

@@ -48,7 +48,7 @@ class KubernetesStoreTest {
 
     private static Answer admin(String method, String path, String body) throws Exception {
         try (ApiClient admin = new ApiClient(cluster.options("admin"))) {
-            Answer answer = soon(admin.send(method, path, body));
+            Answer answer = soon(admin.send(false, method, path, body));
             assertThat(answer.status()).as(answer.problem("default")).isBetween(200, 201);
             return answer;
         }

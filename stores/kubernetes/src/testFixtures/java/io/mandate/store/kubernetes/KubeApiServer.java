@@ -151,7 +151,7 @@ public final class KubeApiServer implements AutoCloseable {
             try (ApiClient client = new ApiClient(options("admin"))) {
                 await(
                         "the server is ready",
-                        () -> client.send("GET", "/readyz", "")
+                        () -> client.send(false, "GET", "/readyz", "")
                                 .handle((answer, failure) -> failure == null && answer.status() == Answer.OK)
                                 .join());
             }
@@ -175,7 +175,7 @@ public final class KubeApiServer implements AutoCloseable {
     String product() throws IOException {
         try (ApiClient client = new ApiClient(options("admin"))) {
             return "Kubernetes "
-                    + client.send("GET", "/version", "")
+                    + client.send(false, "GET", "/version", "")
                             .join()
                             .object()
                             .text("gitVersion")
