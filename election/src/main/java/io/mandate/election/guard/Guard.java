@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>One election.</b> Tokens of two elections cannot be compared: the term of another one is refused.
  *   <li><b>All or nothing.</b> If the work throws, or the process dies at any point, either all changes are there or
  *       none; and the record of an operation exists exactly if its changes do.
+ *   <li><b>A true outcome.</b> A method returns only if all was written, even if the work has caught an error of the
+ *       resource. It says that nothing was written only if that is proved. Otherwise the outcome is unknown.
  * </ol>
  *
  * <p>What is thrown is unchecked, so that a lambda, Kotlin and Spring code need no try/catch around a guard:

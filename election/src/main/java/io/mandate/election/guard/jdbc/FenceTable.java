@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +20,31 @@ import org.jspecify.annotations.Nullable;
  * if its snapshot is older. A SELECT before it would be answered from the snapshot, and admit a stale writer (Yuzu
  * #4015). The row stays locked until the transaction ends, so that no larger token can come between the comparison and
  * the work's writes.
+ *
+ * <p>A database may roll a transaction back and run the next statement in a new one, as MySQL does after a deadlock. So
+ * a transaction puts a {@link Mark} into the low bits of the row's version, and takes it out before it commits. If the
+ * mark is gone, so are the lock and the changes until then. Counting versions would not do: another writer of the same
+ * term, who waited for the row, reaches the same count. Versions still only grow.
  */
 final class FenceTable {
     static final String NAME = "mandate_fence";
+
+    /** What a version grows by. It leaves 20 bits for a mark, and room for 4·10^12 writes of one resource. */
+    private static final long STRIDE = 1 << 20;
+
+    /** Writers of one term are in one process, so that a counter tells their transactions apart. */
+    private static final AtomicLong MARKS = new AtomicLong();
+
+    /**
+     * The low bits of the version while a transaction holds the row.
+     *
+     * @param outer what takes their place afterwards: the mark of an enclosing write in the same transaction, or 0
+     */
+    record Mark(long own, long outer) {
+        static Mark next(long outer) {
+            return new Mark(1 + MARKS.getAndIncrement() % (STRIDE - 1), outer);
+        }
+    }
 
     private final GuardSchema schema;
     private final String resource;
@@ -50,10 +73,66 @@ final class FenceTable {
      * @throws SQLTimeoutException if another transaction kept the row for longer than the lock timeout
      */
     void advance(Connection connection, Term term) throws SQLException {
+        advance(connection, term, "version", STRIDE);
+    }
+
+    /** As {@link #advance}, as the first statement of a transaction, which it marks. */
+    Mark advanceAndMark(Connection connection, Term term) throws SQLException {
+        Mark mark = Mark.next(0);
+        advance(connection, term, "version - " + lowBits(connection), STRIDE + mark.own());
+        return mark;
+    }
+
+    /** Marks a transaction that holds the row, and may have a mark already. */
+    Mark mark(Connection connection) throws SQLException {
+        String table = schema.table(connection, NAME);
+        Mark mark;
+        try (PreparedStatement statement =
+                connection.prepareStatement("SELECT version FROM " + table + " WHERE resource = ?")) {
+            statement.setString(1, resource);
+            try (ResultSet row = statement.executeQuery()) {
+                if (!row.next()) {
+                    throw changedMeanwhile(table, null);
+                }
+                mark = Mark.next(row.getLong(1) % STRIDE);
+            }
+        }
+        try (PreparedStatement statement =
+                connection.prepareStatement("UPDATE " + table + " SET version = version + ? WHERE resource = ?")) {
+            statement.setLong(1, STRIDE - mark.outer() + mark.own());
+            statement.setString(2, resource);
+            statement.executeUpdate();
+        }
+        return mark;
+    }
+
+    /**
+     * Takes a mark out. An UPDATE, so that it reads no snapshot, and holds the row even if the mark was committed.
+     *
+     * @return false if the row does not have it
+     */
+    boolean unmark(Connection connection, Term term, Mark mark) throws SQLException {
+        String sql = "UPDATE " + schema.table(connection, NAME)
+                + " SET version = version + ? WHERE resource = ? AND token = ? AND " + lowBits(connection) + " = ?";
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.setLong(1, STRIDE - mark.own() + mark.outer());
+            statement.setString(2, resource);
+            statement.setLong(3, term.token());
+            statement.setLong(4, mark.own());
+            return executeWithin(statement) > 0;
+        }
+    }
+
+    private static String lowBits(Connection connection) throws SQLException {
+        return Dialect.of(connection).remainder("version", STRIDE);
+    }
+
+    /** The version becomes the sum of an expression and a step. */
+    private void advance(Connection connection, Term term, String base, long step) throws SQLException {
         String table = schema.table(connection, NAME);
         try {
-            if (update(connection, table, term) == 0) {
-                refuseOrInsert(connection, table, term);
+            if (update(connection, table, term, base, step) == 0) {
+                refuseOrInsert(connection, table, term, step);
             }
         } catch (SQLException failure) {
             if (SqlFailures.isTimeout(failure)) {
@@ -70,19 +149,20 @@ final class FenceTable {
         }
     }
 
-    private int update(Connection connection, String table, Term term) throws SQLException {
-        String sql = "UPDATE " + table
-                + " SET token = ?, version = version + 1 WHERE resource = ? AND election = ? AND token <= ?";
+    private int update(Connection connection, String table, Term term, String base, long step) throws SQLException {
+        String sql = "UPDATE " + table + " SET token = ?, version = " + base
+                + " + ? WHERE resource = ? AND election = ? AND token <= ?";
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setLong(1, term.token());
-            statement.setString(2, resource);
-            statement.setString(3, term.election());
-            statement.setLong(4, term.token());
+            statement.setLong(2, step);
+            statement.setString(3, resource);
+            statement.setString(4, term.election());
+            statement.setLong(5, term.token());
             return executeWithin(statement);
         }
     }
 
-    private void refuseOrInsert(Connection connection, String table, Term term) throws SQLException {
+    private void refuseOrInsert(Connection connection, String table, Term term, long version) throws SQLException {
         String sql = "SELECT election, token FROM " + table + " WHERE resource = ?";
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setString(1, resource);
@@ -92,7 +172,7 @@ final class FenceTable {
                 }
             }
         }
-        insert(connection, table, term);
+        insert(connection, table, term, version);
     }
 
     /** The row exists, and was not updated: throws why, unless the row was just made. */
@@ -109,12 +189,13 @@ final class FenceTable {
                 cause);
     }
 
-    private void insert(Connection connection, String table, Term term) throws SQLException {
-        String sql = "INSERT INTO " + table + " (resource, election, token, version) VALUES (?, ?, ?, 1)";
+    private void insert(Connection connection, String table, Term term, long version) throws SQLException {
+        String sql = "INSERT INTO " + table + " (resource, election, token, version) VALUES (?, ?, ?, ?)";
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setString(1, resource);
             statement.setString(2, term.election());
             statement.setLong(3, term.token());
+            statement.setLong(4, version);
             executeWithin(statement);
         } catch (SQLException failure) {
             if (SqlFailures.isIntegrityViolation(failure)) {

@@ -11,7 +11,6 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Order of a write: {@link Term#requireValid}; begin; update the resource's row in the table
  * {@value FenceTable#NAME} where its token is not larger, which locks the row; the work; {@code requireValid} again;
- * commit. The two checks of the term avoid useless work; the row decides, at READ COMMITTED, REPEATABLE READ and
- * SERIALIZABLE alike. A transaction that lost against another one (SQLState 40001 or 40P01) runs again, comparison and
- * work, up to {@value #TRIES_MAX} times.
+ * check in that row that the database has not rolled back meanwhile; commit. The two checks of the term avoid useless
+ * work; the row decides, at READ COMMITTED, REPEATABLE READ and SERIALIZABLE alike. A transaction that lost against
+ * another one (SQLState 40001 or 40P01) runs again, comparison and work, up to {@value #TRIES_MAX} times.
  *
  * <h2>The lent connection</h2>
  *
@@ -34,14 +33,18 @@ import org.jspecify.annotations.Nullable;
  * savepoint, to be closed or aborted, and to change auto-commit, isolation, schema or catalog. Text such as
  * {@code COMMIT} or {@code START TRANSACTION} is refused, and so are definitions ({@code CREATE TABLE …}) on databases
  * where they commit. The guard recognizes a statement by its first words, so a procedure that commits, or a text of
- * several statements, is carried out. Then the guard asks PostgreSQL and H2 at the end of the work whether it is still
- * the same transaction, and the write fails if not; what was committed until then stays. On other databases it checks
- * auto-commit, and compares the token again.
+ * several statements, is carried out. After such a statement the outcome of a write that fails is unknown, unless a
+ * savepoint proves that it is still the same transaction. On PostgreSQL, H2, MySQL and MariaDB the write also fails if
+ * the work returns in another transaction; on other databases, if another writer has come in between.
+ *
+ * <p>The work may catch an {@code SQLException} if the transaction outlives it: after a rollback to a savepoint, or
+ * where the database undoes only the statement. Otherwise nothing is written, and the write fails, or runs again after
+ * a conflict.
  *
  * <p>Statements, results, arrays, large objects and the like that come from the connection are lent in the same way:
  * they lead back to no other connection, have the interfaces of {@code java.sql} only, unwrap to nothing else, and end
  * with the work. A call of another thread that is under way when the work returns is waited for. For what only the
- * driver's own classes offer, begin a transaction of your own, and call {@link #fence(Term, Connection)}.
+ * driver's own classes offer, begin a transaction of your own, and call {@link #enter}.
  *
  * <h2>Exceptions</h2>
  *
@@ -115,9 +118,8 @@ public final class JdbcGuard implements Guard<Connection> {
     }
 
     private List<String> definitions(Connection connection) throws SQLException {
-        String product = connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
         // Its default treats ids as the same that differ in case.
-        String suffix = product.contains("mysql") || product.contains("mariadb")
+        String suffix = Dialect.of(connection) == Dialect.MYSQL
                 ? " ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
                 : "";
         return List.of(
@@ -131,13 +133,13 @@ public final class JdbcGuard implements Guard<Connection> {
      * @param work gets the {@linkplain JdbcGuard lent connection}
      * @throws GuardException also if other writers held the resource for longer than the lock timeout, or every try
      *     lost against other transactions
-     * @throws io.mandate.election.guard.OutcomeUnknownException if the connection broke during the commit, or the work
-     *     ended the transaction by a statement that the guard did not recognize
+     * @throws io.mandate.election.guard.OutcomeUnknownException if the commit failed without proof of a rollback, or a
+     *     statement that the guard did not recognize may have committed a part of the work
      * @throws IllegalStateException if it is called within the work of another write of this guard
      */
     @Override
     public <T extends @Nullable Object> T update(Term term, GuardedWork<Connection, T> work) {
-        return exclusively(term, connection -> lend(connection, term, work));
+        return exclusively(term, attempt -> attempt.lend(work));
     }
 
     /**
@@ -149,24 +151,14 @@ public final class JdbcGuard implements Guard<Connection> {
     public String once(Term term, String operationId, GuardedWork<Connection, String> operation) {
         Guard.requireName("operation id", operationId);
         return exclusively(
-                term, connection -> unlessDone(term, connection, operationId, own -> lend(own, term, operation)));
-    }
-
-    private String unlessDone(
-            Term term, Connection connection, String operationId, GuardedWork<Connection, String> operation)
-            throws Exception {
-        OperationTable.Found found = operations.find(connection, operationId);
-        if (found.result() != null) {
-            return found.result();
-        }
-        String result = Guard.requireResult(operationId, operation.run(connection));
-        operations.record(connection, operationId, result, term.token(), found);
-        return result;
+                term,
+                attempt ->
+                        operations.unlessDone(attempt.connection(), term, operationId, own -> attempt.lend(operation)));
     }
 
     /**
-     * As {@link #once(Term, String, GuardedWork)}, within a transaction of the caller's, which it
-     * {@linkplain #fence(Term, Connection) fences} first.
+     * As {@link #once(Term, String, GuardedWork)}, within a transaction of the caller's, which it {@linkplain #enter
+     * enters} first, and {@linkplain FencedTransaction#confirm confirms} after the operation.
      *
      * @param operation gets the connection itself, and must not end its transaction
      * @throws SQLException if the database fails; roll the transaction back after this and every other exception
@@ -174,20 +166,26 @@ public final class JdbcGuard implements Guard<Connection> {
     public String once(Term term, Connection connection, String operationId, GuardedWork<Connection, String> operation)
             throws SQLException {
         Guard.requireName("operation id", operationId);
+        FencedTransaction fenced = enter(term, connection);
+        String result = fenced.once(operationId, operation);
+        fenced.confirm();
+        return result;
+    }
+
+    /**
+     * As {@link #fence(Term, Connection)}, for a transaction that is {@linkplain FencedTransaction#confirm confirmed}
+     * before its commit. Use it unless every {@code SQLException} in the transaction leads to a rollback.
+     */
+    public FencedTransaction enter(Term term, Connection connection) throws SQLException {
         fence(term, connection);
-        try {
-            return unlessDone(term, connection, operationId, operation);
-        } catch (SQLException ofDatabase) {
-            throw ofDatabase;
-        } catch (Exception ofWork) {
-            throw GuardException.unchecked(options.resource(), term, ofWork);
-        }
+        return new FencedTransaction(connection, term, options.resource(), fence, operations);
     }
 
     /**
      * Shuts out earlier terms within a transaction of the caller's, and locks the resource until that ends: for
      * transactions that a framework begins. Call it before you read anything that the writes depend on. If it throws,
-     * roll back; run a transaction again that failed with SQLState 40001 or 40P01.
+     * roll back; run a transaction again that failed with SQLState 40001 or 40P01. The database may drop the fence with
+     * an error that you catch: {@link #enter} detects that.
      *
      * @param connection with auto-commit off
      * @throws io.mandate.election.guard.StaleTokenException if a larger token has written to the resource
@@ -205,7 +203,7 @@ public final class JdbcGuard implements Guard<Connection> {
         fence.advance(connection, term);
     }
 
-    private <T extends @Nullable Object> T exclusively(Term term, GuardedWork<Connection, T> step) {
+    private <T extends @Nullable Object> T exclusively(Term term, Attempt.Step<T> step) {
         if (writers.isHeldByCurrentThread()) {
             throw new IllegalStateException("a write to " + options.resource()
                     + " began within the work of another one, and would wait for it for ever: use the "
@@ -229,7 +227,7 @@ public final class JdbcGuard implements Guard<Connection> {
         }
     }
 
-    private <T extends @Nullable Object> T untilNoConflict(Term term, GuardedWork<Connection, T> step) {
+    private <T extends @Nullable Object> T untilNoConflict(Term term, Attempt.Step<T> step) {
         for (int tries = 1; ; tries++) {
             term.requireValid(Duration.ZERO);
             try {
@@ -256,44 +254,10 @@ public final class JdbcGuard implements Guard<Connection> {
         return GuardException.nothingWritten(options.resource(), why, cause);
     }
 
-    private <T extends @Nullable Object> T attempt(Term term, GuardedWork<Connection, T> step) throws Exception {
+    private <T extends @Nullable Object> T attempt(Term term, Attempt.Step<T> step) throws Exception {
         try (Transaction transaction = Transaction.begin(dataSource, options.isolation())) {
             limitIdleness(transaction.connection());
-            fence.advance(transaction.connection(), term);
-            T result = step.run(transaction.connection());
-            term.requireValid(Duration.ZERO);
-            commit(transaction);
-            return result;
-        }
-    }
-
-    private <T extends @Nullable Object> T lend(Connection connection, Term term, GuardedWork<Connection, T> work)
-            throws Exception {
-        Loan loan = new Loan(connection);
-        T result;
-        try {
-            result = work.run(loan.connection());
-        } finally {
-            loan.end();
-        }
-        if (loan.isDoubtful()) {
-            requireSameTransaction(connection, term, loan);
-        }
-        return result;
-    }
-
-    private void requireSameTransaction(Connection connection, Term term, Loan loan) throws SQLException {
-        if (loan.hasOtherTransaction()) {
-            throw new OutcomeUnknownException(
-                    options.resource(),
-                    "the work ended the transaction, by a procedure or a text of several statements; what it wrote"
-                            + " until then is as the work left it, what it wrote after that was rolled back; leave the"
-                            + " end to the guard",
-                    null);
-        }
-        if (!loan.knowsTransaction()) {
-            // If the transaction was ended after all, then at least no larger token has come in between.
-            fence.advance(connection, term);
+            return new Attempt(transaction, fence, options.resource(), term).run(step);
         }
     }
 
@@ -310,21 +274,6 @@ public final class JdbcGuard implements Guard<Connection> {
         try (Statement statement = connection.createStatement()) {
             // LOCAL ends with the transaction, so that the pool gets its connection back as it was.
             statement.execute("SET LOCAL idle_in_transaction_session_timeout = " + timeout.toMillis());
-        }
-    }
-
-    private void commit(Transaction transaction) throws SQLException {
-        try {
-            transaction.commit();
-        } catch (SQLException failure) {
-            if (SqlFailures.leavesCommitOpen(failure)) {
-                throw new OutcomeUnknownException(
-                        options.resource(),
-                        "the connection broke during the commit; repeat the write if it was done by once(…), else read"
-                                + " first",
-                        failure);
-            }
-            throw failure;
         }
     }
 

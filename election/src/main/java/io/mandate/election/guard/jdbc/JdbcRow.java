@@ -1,6 +1,7 @@
 package io.mandate.election.guard.jdbc;
 
 import io.mandate.election.Term;
+import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -91,11 +92,13 @@ public final class JdbcRow {
      * @param values by column, as the driver's {@code setObject} takes them; at least one
      * @return false if there is no such row
      * @throws StaleTokenException if the row has a larger token; the term is over then, and nothing was written
+     * @throws OutcomeUnknownException with auto-commit on, if the statement failed without proof that it had no effect
      * @throws SQLException of the database; after SQLState 40001 or 40P01 run the transaction again. Also if there is
      *     no such table (42S02), column (42S22) or schema (3F000)
      * @throws IllegalArgumentException if a name is malformed; if the token, the version or the key is not described;
      *     if a column would be written twice
-     * @throws IllegalStateException if the key is not unique, or the token is null; the transaction must be rolled back
+     * @throws IllegalStateException if the key is not unique, or the token is null; the transaction must be rolled
+     *     back. With auto-commit on, all rows of the key were written
      */
     public boolean update(Term term, Connection connection, Map<String, ? extends @Nullable Object> values)
             throws SQLException {
@@ -105,24 +108,47 @@ public final class JdbcRow {
         parameters.addAll(key.values());
         parameters.add(term.token());
         try {
-            try (PreparedStatement statement = connection.prepareStatement(update.sql())) {
-                set(statement, parameters);
-                int rows = statement.executeUpdate();
-                if (rows > 1) {
-                    throw new IllegalStateException("the key of " + this + " names " + rows
-                            + " rows: name all columns of the primary key; roll back");
-                }
-                if (rows == 1) {
-                    return true;
-                }
+            boolean commits = connection.getAutoCommit();
+            int rows = execute(connection, update.sql(), parameters, commits);
+            if (rows > 1) {
+                throw new IllegalStateException("the key of " + this + " names " + rows
+                        + " rows: name all columns of the primary key; "
+                        + (commits ? "all were written, because auto-commit is on" : "roll back"));
             }
-            return isThere(connection, term, update.select());
+            return rows == 1 || isThere(connection, term, update.select());
         } catch (SQLException failure) {
             if (!SqlFailures.isConflict(failure)) {
                 table.forget();
             }
             throw failure;
         }
+    }
+
+    /** @param commits whether the statement is its own transaction, so that no rollback can follow a failure */
+    private int execute(Connection connection, String sql, List<@Nullable Object> parameters, boolean commits)
+            throws SQLException {
+        boolean sent = false;
+        int rows = -1;
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            set(statement, parameters);
+            sent = true;
+            rows = statement.executeUpdate();
+        } catch (SQLException | RuntimeException failure) {
+            if (!commits
+                    || !sent
+                    || (rows < 0 && failure instanceof SQLException answer && SqlFailures.provesNoEffect(answer))) {
+                throw failure;
+            }
+            // With a count of rows, only closing the statement has failed, and the outcome is known.
+            if (rows < 0) {
+                throw new OutcomeUnknownException(
+                        toString(),
+                        "the statement failed, and the database did not say that it had no effect ("
+                                + SqlFailures.summary(failure) + "); read the row first",
+                        failure);
+            }
+        }
+        return rows;
     }
 
     /**

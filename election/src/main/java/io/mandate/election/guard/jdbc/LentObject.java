@@ -93,6 +93,9 @@ final class LentObject implements InvocationHandler {
             requireAllowed(method, arguments);
             return loan.isOver() ? afterEnd(method) : duringWork(proxy, method, arguments);
         } catch (InvocationTargetException thrown) {
+            if (thrown.getCause() instanceof SQLException ofDriver) {
+                loan.failed(ofDriver);
+            }
             throw thrown.getCause();
         } catch (SQLException refused) {
             if (!Arrays.asList(method.getExceptionTypes()).contains(SQLException.class)) {
@@ -141,7 +144,7 @@ final class LentObject implements InvocationHandler {
                 if (!isOfType(proxy, arguments)) {
                     throw new SQLException("a guarded write cannot unwrap what it is lent, because the driver's own"
                             + " objects lead out of the guard: for what only they can do, begin a transaction of your"
-                            + " own and call fence(term, connection) of the guard");
+                            + " own and call enter(term, connection) or fence(term, connection) of the guard");
                 }
                 return proxy;
             }
@@ -152,7 +155,7 @@ final class LentObject implements InvocationHandler {
             default -> {
                 Lock call = loan.beginCall();
                 try {
-                    checkText(method, arguments);
+                    announce(method, arguments);
                     return shown(proxy, method.invoke(target, given(arguments)), arguments);
                 } finally {
                     call.unlock();
@@ -165,11 +168,13 @@ final class LentObject implements InvocationHandler {
         return arguments != null && arguments[0] instanceof Class<?> type && type.isInstance(proxy);
     }
 
-    private void checkText(Method method, @Nullable Object @Nullable [] arguments) throws SQLException {
+    private void announce(Method method, @Nullable Object @Nullable [] arguments) throws SQLException {
         String name = method.getName();
         boolean takesText = name.startsWith("execute") || name.startsWith("prepare") || name.equals("addBatch");
         if (takesText && arguments != null && arguments[0] instanceof String sql) {
             loan.check(sql);
+        } else if (name.equals("setSavepoint")) {
+            loan.continuity().anchor();
         }
     }
 

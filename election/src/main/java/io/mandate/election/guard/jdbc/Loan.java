@@ -1,9 +1,7 @@
 package io.mandate.election.guard.jdbc;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * nothing is written past the guard.
  *
  * <p>Those objects are {@linkplain LentObject guarded} too. Text that ends the transaction is {@linkplain SqlText
- * refused} if it is recognized; otherwise the loan remembers that the transaction may have ended, and which it was.
- * Thread-safe.
+ * refused} if it is recognized; otherwise {@link Continuity} learns that the transaction may end. Thread-safe.
  */
 final class Loan {
     private final Connection real;
     private final Connection connection;
+    private final Continuity continuity;
 
     /**
      * Shared by calls, so that the end waits for those of other threads, which would otherwise come after the commit.
@@ -27,11 +25,11 @@ final class Loan {
     private final ReentrantReadWriteLock calls = new ReentrantReadWriteLock();
 
     private volatile boolean over;
-    private volatile boolean doubtful;
-    private volatile @Nullable String transactionBefore;
+    private @Nullable SQLException failure;
 
     Loan(Connection real) {
         this.real = real;
+        this.continuity = new Continuity(real);
         this.connection = (Connection) LentObject.of(this, real, null);
     }
 
@@ -81,41 +79,30 @@ final class Loan {
                     + ": on this database it commits the transaction, and the guard with it; do it "
                     + "outside of the work");
         }
-        if (text.effect() != SqlText.Effect.NONE && !doubtful) {
-            transactionBefore = transaction();
-            doubtful = true;
+        if (text.effect() != SqlText.Effect.NONE) {
+            continuity.doubt();
+        } else if (text.name().equals("SAVEPOINT")) {
+            continuity.anchor();
         }
     }
 
-    /** Whether the work executed something that could have ended the transaction. */
-    boolean isDoubtful() {
-        return doubtful;
+    Continuity continuity() {
+        return continuity;
     }
 
-    /** Whether {@link #hasOtherTransaction} is certain: not every database names its transactions. */
-    boolean knowsTransaction() {
-        return transactionBefore != null;
-    }
-
-    /** Whether the connection is known to be in another transaction than before. */
-    boolean hasOtherTransaction() throws SQLException {
-        String before = transactionBefore;
-        return real.getAutoCommit() || (before != null && !before.equals(transaction()));
-    }
-
-    /** Null if the database does not name it. */
-    private @Nullable String transaction() throws SQLException {
-        String sql = switch (real.getMetaData().getDatabaseProductName()) {
-            case "PostgreSQL" -> "SELECT txid_current()";
-            case "H2" -> "SELECT COALESCE(TRANSACTION_ID(), 'none')";
-            default -> "";
-        };
-        if (sql.isEmpty()) {
-            return null;
+    /** Notes a failure of the driver that the work gets, and may catch. */
+    synchronized void failed(SQLException thrown) {
+        if (!hasLostAConflict() && !SqlFailures.isOfAbortedTransaction(thrown)) {
+            failure = thrown;
         }
-        try (Statement statement = real.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            return row.next() ? row.getString(1) : null;
-        }
+    }
+
+    /** What explains best why the transaction was aborted, if it was: the first conflict, or else the last failure. */
+    synchronized @Nullable SQLException failure() {
+        return failure;
+    }
+
+    synchronized boolean hasLostAConflict() {
+        return failure != null && SqlFailures.isConflict(failure);
     }
 }

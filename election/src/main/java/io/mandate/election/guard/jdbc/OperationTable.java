@@ -1,6 +1,8 @@
 package io.mandate.election.guard.jdbc;
 
+import io.mandate.election.Term;
 import io.mandate.election.guard.Guard;
+import io.mandate.election.guard.GuardedWork;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -46,6 +48,18 @@ final class OperationTable {
                 + "UNIQUE (resource, operation_number))";
     }
 
+    /** The result of an operation, which is run and recorded unless it was before. */
+    String unlessDone(Connection connection, Term term, String operationId, GuardedWork<Connection, String> operation)
+            throws Exception {
+        Found found = find(connection, operationId);
+        if (found.result() != null) {
+            return found.result();
+        }
+        String result = Guard.requireResult(operationId, operation.run(connection));
+        record(connection, operationId, result, term.token(), found);
+        return result;
+    }
+
     /**
      * What the table has before an operation runs.
      *
@@ -54,9 +68,9 @@ final class OperationTable {
      * @param first number of the oldest row; 0 if there is none
      * @param last number of the latest row; 0 if there is none
      */
-    record Found(@Nullable String result, long nowMillis, long first, long firstMillis, long last) {}
+    private record Found(@Nullable String result, long nowMillis, long first, long firstMillis, long last) {}
 
-    Found find(Connection connection, String operationId) throws SQLException {
+    private Found find(Connection connection, String operationId) throws SQLException {
         String table = schema.table(connection, NAME);
         String sql = "SELECT CURRENT_TIMESTAMP"
                 + ", (SELECT result FROM " + table + " WHERE resource = ? AND operation_id = ?)"
@@ -87,7 +101,7 @@ final class OperationTable {
     }
 
     /** Records an operation that was not found, and deletes some that are past their retention. */
-    void record(Connection connection, String operationId, String result, long token, Found before)
+    private void record(Connection connection, String operationId, String result, long token, Found before)
             throws SQLException {
         String table = schema.table(connection, NAME);
         String sql = "INSERT INTO " + table

@@ -3,6 +3,7 @@ package io.mandate.election.guard.jdbc;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
+import java.util.List;
 import java.util.Set;
 
 /** The meaning of a database's failures, by their SQLState. */
@@ -21,6 +22,26 @@ final class SqlFailures {
 
     /** No such table: in PostgreSQL; and in H2 and MySQL, of which H2 has one if it finds similar names, or none. */
     private static final Set<String> MISSING_TABLES = Set.of("42P01", "42S02", "42S03", "42S04");
+
+    /** PostgreSQL refuses every statement after one has failed, until a rollback. */
+    private static final String ABORTED_TRANSACTION = "25P02";
+
+    /** The one state of class 40 that does not tell of a rollback. */
+    private static final String COMPLETION_UNKNOWN = "40003";
+
+    /**
+     * Beginnings of the states with which a database refuses a commit: a rollback, a deferred constraint, a deferred
+     * trigger of PostgreSQL, and its end of an idle transaction.
+     */
+    private static final List<String> REFUSED_COMMITS =
+            List.of("40", "23", "P0", ABORTED_TRANSACTION, "25P03", "90131");
+
+    /**
+     * Further ones for a statement: not supported, cardinality, bad data, a read-only transaction, syntax or access, a
+     * check option, a trigger's signal, and the lock timeouts of PostgreSQL and H2.
+     */
+    private static final List<String> REFUSED_STATEMENTS =
+            List.of("0A", "21", "22", "25006", "3F", "42", "44", "45", "55P03", "HYT00");
 
     /** More than frameworks wrap around an SQLException; bounds the search if causes form a ring. */
     private static final int CAUSES_MAX = 16;
@@ -71,9 +92,30 @@ final class SqlFailures {
                 || (failure.getSQLState() != null && DUPLICATES.contains(failure.getSQLState()));
     }
 
-    /** True if the connection broke, so that a commit may or may not have been done. */
-    static boolean leavesCommitOpen(SQLException failure) {
+    /** The first line of the message, to be quoted in a sentence. PostgreSQL's further lines may hold data of rows. */
+    static String summary(Exception failure) {
+        return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+    }
+
+    static boolean isOfAbortedTransaction(SQLException failure) {
+        return ABORTED_TRANSACTION.equals(failure.getSQLState());
+    }
+
+    /**
+     * True if a commit that failed so has written nothing. The proofs are listed, and not the doubts, because drivers
+     * have states of their own for a broken connection, as H2 has 90067.
+     */
+    static boolean provesRollback(SQLException failure) {
+        return hasState(failure, REFUSED_COMMITS) && !COMPLETION_UNKNOWN.equals(failure.getSQLState());
+    }
+
+    /** True if a statement that commits by itself, and failed so, has written nothing. */
+    static boolean provesNoEffect(SQLException failure) {
+        return provesRollback(failure) || hasState(failure, REFUSED_STATEMENTS);
+    }
+
+    private static boolean hasState(SQLException failure, List<String> beginnings) {
         String state = failure.getSQLState();
-        return state == null || state.startsWith("08") || state.startsWith("57P") || state.equals("40003");
+        return state != null && beginnings.stream().anyMatch(state::startsWith);
     }
 }

@@ -24,8 +24,18 @@ record SqlText(Effect effect, String name) {
     /** After blanks, comments and empty statements. Possessive, so that a long text is read once. */
     private static final Pattern WORD = Pattern.compile("(?s)(?:[\\s;(]++|--[^\\n]*+|/\\*.*?\\*/)*+([A-Za-z_]++)");
 
-    private static final Set<String> HARMLESS =
-            Set.of("SELECT", "INSERT", "UPDATE", "DELETE", "MERGE", "VALUES", "WITH", "SAVEPOINT", "RELEASE");
+    private static final Set<String> HARMLESS = Set.of(
+            "SELECT",
+            "INSERT",
+            "UPDATE",
+            "DELETE",
+            "MERGE",
+            "REPLACE",
+            "VALUES",
+            "WITH",
+            "SHOW",
+            "SAVEPOINT",
+            "RELEASE");
     private static final Set<String> DEFINITIONS =
             Set.of("CREATE", "ALTER", "DROP", "TRUNCATE", "RENAME", "GRANT", "REVOKE", "COMMENT");
     private static final Set<String> TEMPORARY = Set.of("TEMPORARY", "TEMP", "LOCAL", "GLOBAL", "PRIVATE");
@@ -68,7 +78,11 @@ record SqlText(Effect effect, String name) {
 
     /** A semicolon in a literal counts as one between two statements, which costs one check of the transaction. */
     private static Effect ifAlone(String sql) {
-        String text = sql.stripTrailing();
+        String text = sql.strip();
+        if (text.startsWith("/*!") || text.startsWith("/*M!")) {
+            // MySQL and MariaDB execute such a comment.
+            return Effect.UNKNOWN;
+        }
         int semicolon = text.indexOf(';');
         return semicolon < 0 || semicolon == text.length() - 1 ? Effect.NONE : Effect.UNKNOWN;
     }

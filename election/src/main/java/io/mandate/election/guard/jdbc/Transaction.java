@@ -89,7 +89,10 @@ final class Transaction implements AutoCloseable {
             connection.abort(Runnable::run);
             connection.close();
         } catch (SQLException | RuntimeException alsoBroken) {
-            why.addSuppressed(alsoBroken);
+            // A driver may throw the same exception again, and none can suppress itself.
+            if (alsoBroken != why) {
+                why.addSuppressed(alsoBroken);
+            }
         }
     }
 }

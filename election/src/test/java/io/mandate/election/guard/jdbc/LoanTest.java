@@ -8,7 +8,6 @@ import io.mandate.election.Term;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
-import io.mandate.election.guard.StaleTokenException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -370,7 +369,7 @@ class LoanTest {
                     guard(dataSource).update(FixedTerm.of(2), LoanTest::effect);
                     return effect(connection);
                 }))
-                .isInstanceOf(StaleTokenException.class);
+                .isInstanceOf(OutcomeUnknownException.class);
         assertThat(effects()).isOne();
     }
 

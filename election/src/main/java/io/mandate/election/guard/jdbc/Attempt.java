@@ -1,0 +1,125 @@
+package io.mandate.election.guard.jdbc;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.OutcomeUnknownException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One try of a write in the guard's own transaction, and the verdict on it. Confined to its thread.
+ *
+ * <pre>
+ * written       the fence still had this transaction's mark after the work, and the commit returned
+ * not written   the commit was not sent, or the database answered that it rolled back; and the work committed nothing
+ * unknown       everything else
+ * </pre>
+ */
+final class Attempt {
+    /** What a write does under the fence. */
+    interface Step<T extends @Nullable Object> {
+        T run(Attempt attempt) throws Exception;
+    }
+
+    private final Transaction transaction;
+    private final FenceTable fence;
+    private final String resource;
+    private final Term term;
+    private final Loan loan;
+
+    Attempt(Transaction transaction, FenceTable fence, String resource, Term term) {
+        this.transaction = transaction;
+        this.fence = fence;
+        this.resource = resource;
+        this.term = term;
+        this.loan = new Loan(transaction.connection());
+    }
+
+    /** For the guard's own statements. */
+    Connection connection() {
+        return transaction.connection();
+    }
+
+    /** Runs the user's work; at most once. */
+    <T extends @Nullable Object> T lend(GuardedWork<Connection, T> work) throws Exception {
+        T result;
+        try {
+            result = work.run(loan.connection());
+        } finally {
+            loan.end();
+        }
+        loan.continuity().settle();
+        return result;
+    }
+
+    /** Returns if it was written. Every exception but {@link OutcomeUnknownException} says that it was not. */
+    <T extends @Nullable Object> T run(Step<T> step) throws Exception {
+        FenceTable.Mark mark = fence.advanceAndMark(connection(), term);
+        try {
+            T result = step.run(this);
+            term.requireValid(Duration.ZERO);
+            requireWhole(mark);
+            commit();
+            return result;
+        } catch (OutcomeUnknownException unknown) {
+            throw unknown;
+        } catch (Exception failure) {
+            throw judged(failure);
+        }
+    }
+
+    private void requireWhole(FenceTable.Mark mark) throws SQLException {
+        // A mark that the work has committed survives a later rollback, and so proves nothing about it.
+        boolean markMayDeceive = loan.continuity().isInDoubt() && loan.hasLostAConflict();
+        if (markMayDeceive || !fence.unmark(connection(), term, mark)) {
+            throw rolledBack(loan.failure());
+        }
+        term.requireValid(Duration.ZERO);
+    }
+
+    private void commit() throws SQLException {
+        try {
+            transaction.commit();
+        } catch (SQLException | RuntimeException failure) {
+            if (failure instanceof SQLException answer && SqlFailures.provesRollback(answer)) {
+                throw answer;
+            }
+            throw new OutcomeUnknownException(
+                    resource,
+                    "the connection broke during the commit, or the commit failed without proof of a rollback ("
+                            + SqlFailures.summary(failure)
+                            + "); repeat the write if it was done by once(…), else read first",
+                    failure);
+        }
+    }
+
+    private Exception judged(Exception failure) {
+        if (!loan.continuity().provesNothingCommitted()) {
+            if (failure instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            return new OutcomeUnknownException(
+                    resource,
+                    "the work ended the transaction by a procedure or a text of several statements, or the database"
+                            + " ended it after one; a part may have been committed, the rest was rolled back; read"
+                            + " first, and leave the commit to the guard",
+                    failure);
+        }
+        SQLException caught = loan.failure();
+        return caught != null && failure instanceof SQLException refusal && SqlFailures.isOfAbortedTransaction(refusal)
+                ? rolledBack(caught)
+                : failure;
+    }
+
+    /** With the cause, so that the write runs again if the work has caught a deadlock. */
+    private static SQLException rolledBack(@Nullable SQLException caught) {
+        return new SQLException(
+                "the database aborted the transaction after an error that the work caught"
+                        + (caught == null ? "" : " (" + SqlFailures.summary(caught) + ")")
+                        + "; let the exception pass, or set a savepoint before the statement and roll back to it",
+                caught == null ? null : caught.getSQLState(),
+                caught);
+    }
+}

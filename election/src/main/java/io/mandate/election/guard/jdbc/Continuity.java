@@ -1,0 +1,119 @@
+package io.mandate.election.guard.jdbc;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proves that the work has committed nothing, although it has run statements that could: procedures, and texts of
+ * several statements. Work without such statements or savepoints costs no request here.
+ *
+ * <p>The proof is a savepoint, since none outlives its transaction. It is set before the first savepoint of the work,
+ * which would take it along when it is released or rolled back to. Thread-safe.
+ */
+final class Continuity {
+    private static final String SAVEPOINT = "mandate_guard";
+
+    private final Connection connection;
+    private boolean anchored;
+    private @Nullable Savepoint savepoint;
+    private boolean inDoubt;
+    private @Nullable String transactionBefore;
+
+    Continuity(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** To be called before the work sets a savepoint. */
+    synchronized void anchor() throws SQLException {
+        if (anchored) {
+            return;
+        }
+        if (Dialect.of(connection) == Dialect.MYSQL) {
+            // As text: outside of a transaction MariaDB's driver skips the rollback to a savepoint without an error.
+            execute("SAVEPOINT " + SAVEPOINT);
+        } else if (connection.getMetaData().supportsSavepoints()) {
+            savepoint = connection.setSavepoint();
+        }
+        anchored = true;
+    }
+
+    /** To be called before a statement that could end the transaction. */
+    synchronized void doubt() throws SQLException {
+        if (!inDoubt) {
+            anchor();
+            transactionBefore = transaction();
+            inDoubt = true;
+        }
+    }
+
+    /** Whether a part of the work may have been committed. */
+    synchronized boolean isInDoubt() {
+        return inDoubt;
+    }
+
+    /**
+     * After work that has returned: ends the doubt, where the database can tell without undoing the work.
+     *
+     * @throws SQLException if it is another transaction, or the database fails
+     */
+    synchronized void settle() throws SQLException {
+        if (!inDoubt) {
+            return;
+        }
+        if (connection.getAutoCommit() || (transactionBefore != null && !transactionBefore.equals(transaction()))) {
+            throw new SQLException("the connection is not in the transaction that was fenced");
+        }
+        if (transactionBefore != null) {
+            inDoubt = false;
+        } else if (Dialect.of(connection) == Dialect.MYSQL) {
+            execute("RELEASE SAVEPOINT " + SAVEPOINT);
+            inDoubt = false;
+        }
+    }
+
+    /** After a failure: whether it is certain that nothing was committed. May undo a part of the work. */
+    synchronized boolean provesNothingCommitted() {
+        if (!inDoubt) {
+            return true;
+        }
+        try {
+            if (savepoint != null) {
+                connection.rollback(savepoint);
+                return true;
+            }
+            if (Dialect.of(connection) == Dialect.MYSQL) {
+                execute("ROLLBACK TO SAVEPOINT " + SAVEPOINT);
+                return true;
+            }
+            return false;
+        } catch (SQLException | RuntimeException noProof) {
+            return false;
+        }
+    }
+
+    /** The id of the transaction; null if the database does not tell it. */
+    private @Nullable String transaction() throws SQLException {
+        String sql = switch (Dialect.of(connection)) {
+            case POSTGRESQL -> "SELECT txid_current()";
+            case H2 -> "SELECT COALESCE(TRANSACTION_ID(), 'none')";
+            default -> "";
+        };
+        if (sql.isEmpty()) {
+            return null;
+        }
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? row.getString(1) : null;
+        }
+    }
+
+    private void execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+}

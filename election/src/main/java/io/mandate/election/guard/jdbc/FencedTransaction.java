@@ -1,0 +1,94 @@
+package io.mandate.election.guard.jdbc;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Guard;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.OutcomeUnknownException;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * A transaction of the caller's that {@link JdbcGuard#enter} has fenced.
+ *
+ * <p>A commit that returns does not prove that the transaction was written. After an error that was caught, PostgreSQL
+ * turns the commit into a rollback; after a deadlock that was caught, MySQL and H2 run the remaining statements in a
+ * new transaction, without the fence. {@link #confirm} detects both:
+ *
+ * <pre>{@code
+ * FencedTransaction fenced = guard.enter(term, connection);
+ * writeInvoices(connection);
+ * fenced.confirm();
+ * connection.commit();
+ * }</pre>
+ *
+ * <p>Roll back after every exception. Not thread-safe.
+ */
+public final class FencedTransaction {
+    private final Connection connection;
+    private final Term term;
+    private final String resource;
+    private final FenceTable fence;
+    private final OperationTable operations;
+    private final FenceTable.Mark mark;
+    private boolean confirmed;
+
+    /** @param connection has advanced the fence */
+    FencedTransaction(Connection connection, Term term, String resource, FenceTable fence, OperationTable operations)
+            throws SQLException {
+        this.connection = connection;
+        this.term = term;
+        this.resource = resource;
+        this.fence = fence;
+        this.operations = operations;
+        this.mark = fence.mark(connection);
+    }
+
+    /**
+     * As {@link Guard#once}, within this transaction.
+     *
+     * @param operation gets the connection itself, and must not end its transaction
+     * @throws SQLException if the database fails
+     * @throws IllegalStateException after {@link #confirm}
+     */
+    public String once(String operationId, GuardedWork<Connection, String> operation) throws SQLException {
+        Guard.requireName("operation id", operationId);
+        requireUnconfirmed();
+        try {
+            return operations.unlessDone(connection, term, operationId, operation);
+        } catch (SQLException ofDatabase) {
+            throw ofDatabase;
+        } catch (Exception ofWork) {
+            throw GuardException.unchecked(resource, term, ofWork);
+        }
+    }
+
+    /**
+     * Checks that no rollback has undone the fence, and that no other writer has come in between. Call it once, as the
+     * last statement before the commit. If you entered one resource several times, confirm in the reverse order.
+     *
+     * @throws SQLException if the database fails; with SQLState 25P02 if PostgreSQL has aborted the transaction
+     * @throws OutcomeUnknownException if the fence was lost. The guard has not seen your statements, so it cannot prove
+     *     that none of them has committed
+     * @throws IllegalStateException if it was called before
+     */
+    public void confirm() throws SQLException {
+        requireUnconfirmed();
+        confirmed = true;
+        if (connection.getAutoCommit() || !fence.unmark(connection, term, mark)) {
+            throw new OutcomeUnknownException(
+                    resource,
+                    "the fence was lost before the commit: the database rolled back after an error that was caught,"
+                            + " such as a deadlock, or a statement committed; roll back, and let such errors pass;"
+                            + " nothing is written then, unless a statement committed",
+                    null);
+        }
+    }
+
+    private void requireUnconfirmed() {
+        if (confirmed) {
+            throw new IllegalStateException("the transaction on " + resource
+                    + " was confirmed before: commit it, and call enter(…) in the next one");
+        }
+    }
+}
