@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.LockHandle;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -22,9 +24,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 @Tag("integration")
@@ -118,6 +123,83 @@ class TransactionalGuardTest {
                 .isInstanceOf(TermEndedException.class);
 
         assertThat(invoices()).isEmpty();
+    }
+
+    /** As a database does to the victim of a deadlock: Spring learns nothing of it if the error is caught. */
+    private void loseTheTransaction() {
+        jdbc.execute("ROLLBACK");
+    }
+
+    private void nested(Runnable work) {
+        TransactionTemplate template = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+        template.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+        template.executeWithoutResult(transaction -> work.run());
+    }
+
+    private void failNested(Runnable work) {
+        assertThatThrownBy(() -> nested(() -> {
+                    work.run();
+                    throw new IllegalStateException("no paper");
+                }))
+                .hasMessage("no paper");
+    }
+
+    @Test
+    void whatFollowsARollbackByTheDatabaseIsNotCommitted() {
+        assertThatThrownBy(() -> database.inTransaction(() -> {
+                    guard.once(lock.term(), "november", () -> insert("lost"));
+                    failNested(() -> insert("undone"));
+                    loseTheTransaction();
+                    guard.once(lock.term(), "december", () -> insert("half"));
+                }))
+                .isInstanceOf(OutcomeUnknownException.class);
+
+        assertThat(invoices()).isEmpty();
+    }
+
+    @Test
+    void aFenceThatANestedTransactionUndidIsComparedAgainBeforeTheCommit() {
+        assertThatThrownBy(() -> database.inTransaction(() -> {
+                    failNested(() -> guard.fence(lock.term()));
+                    CompletableFuture.runAsync(() -> jdbc.update(
+                                    "INSERT INTO mandate_fence VALUES ('invoices', ?, ?, 1)",
+                                    lock.term().election(),
+                                    lock.term().token() + 1))
+                            .join();
+                    insert("stale");
+                }))
+                .isInstanceOf(StaleTokenException.class);
+
+        assertThat(invoices()).isEmpty();
+    }
+
+    @Test
+    void nestedTransactionsFailAloneAndTheOthersAreCommitted() {
+        TransactionalGuard same = context.getBean(TransactionalGuards.class).of("invoices");
+        database.inTransaction(() -> {
+            failNested(() -> guard.once(lock.term(), "october", () -> insert("undone")));
+            nested(() -> guard.once(lock.term(), "november", () -> insert("first")));
+            failNested(() -> same.once(lock.term(), "december", () -> insert("undone")));
+            same.once(lock.term(), "december", () -> insert("second"));
+            guard.fence(lock.term());
+        });
+
+        assertThat(invoices()).containsExactly("first", "second");
+    }
+
+    @Test
+    void aListenerCanUseTheGuardBeforeTheCommit() {
+        database.inTransaction(() -> {
+            guard.fence(lock.term());
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean readOnly) {
+                    guard.once(lock.term(), "november", () -> insert("last"));
+                }
+            });
+        });
+
+        assertThat(invoices()).containsExactly("last");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.mandate.spring.boot.jdbc;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -13,7 +12,6 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -22,9 +20,12 @@ import org.springframework.transaction.support.TransactionTemplate;
  * {@link TransactionTemplate}.
  *
  * <p>Every failure marks the transaction for rollback, so a refused leader writes nothing even if it catches the
- * exception. The commit fails if the term is over by then. Failures of the database are Spring's
- * {@link org.springframework.dao.DataAccessException}s; the others are those of
- * {@link io.mandate.election.guard.Guard}. Thread-safe.
+ * exception. The commit fails if the term is over by then, or if the database has aborted the transaction or dropped
+ * the fence after an error that the application caught. A fence that was undone with a nested transaction is set again
+ * before the commit. If the commit itself fails, Spring throws, and the outcome is unknown.
+ *
+ * <p>Failures of the database are Spring's {@link org.springframework.dao.DataAccessException}s; the others are those
+ * of {@link io.mandate.election.guard.Guard}. Thread-safe.
  */
 public final class TransactionalGuard {
     private final JdbcGuard guard;
@@ -51,10 +52,7 @@ public final class TransactionalGuard {
      * @throws IllegalTransactionStateException outside of a transaction of the guard's data source
      */
     public void fence(Term term) {
-        inTransaction(term, connection -> {
-            guard.fence(term, connection);
-            return "";
-        });
+        inTransaction(connection -> TransactionFences.current().enter(guard, jdbc, term, connection));
     }
 
     /**
@@ -65,25 +63,17 @@ public final class TransactionalGuard {
      * @return the result of the first time
      */
     public String once(Term term, String operationId, Supplier<String> operation) {
-        return inTransaction(term, connection -> guard.once(term, connection, operationId, same -> operation.get()));
+        return inTransaction(connection -> TransactionFences.current()
+                .enter(guard, jdbc, term, connection)
+                .once(operationId, same -> operation.get()));
     }
 
-    private String inTransaction(Term term, ConnectionCallback<String> step) {
+    private <T> T inTransaction(ConnectionCallback<T> step) {
         if (!TransactionSynchronizationManager.hasResource(dataSource)) {
             throw new IllegalTransactionStateException(
                     "a guard protects only a transaction of its data source, and there is none: use"
                             + " @Transactional or a TransactionTemplate");
         }
-        return Objects.requireNonNull(callers.execute(transaction -> {
-            TransactionSynchronizationManager.registerSynchronization(new ValidAtCommit(term));
-            return jdbc.execute(step);
-        }));
-    }
-
-    private record ValidAtCommit(Term term) implements TransactionSynchronization {
-        @Override
-        public void beforeCommit(boolean readOnly) {
-            term.requireValid(Duration.ZERO);
-        }
+        return Objects.requireNonNull(callers.execute(transaction -> jdbc.execute(step)));
     }
 }

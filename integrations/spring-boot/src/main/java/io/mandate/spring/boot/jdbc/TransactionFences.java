@@ -1,0 +1,116 @@
+package io.mandate.spring.boot.jdbc;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.jdbc.FencedTransaction;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The fences of one Spring transaction, which commits only if each of them holds. Confined to its thread. */
+final class TransactionFences implements TransactionSynchronization {
+    /** One guard and term. */
+    private static final class Fence {
+        private final JdbcGuard guard;
+        private final JdbcTemplate jdbc;
+        private final Term term;
+        private final long number;
+
+        /** Null if fencing has failed, a rollback to a savepoint has undone it, or it was confirmed. */
+        private @Nullable FencedTransaction held;
+
+        Fence(JdbcGuard guard, JdbcTemplate jdbc, Term term, long number) {
+            this.guard = guard;
+            this.jdbc = jdbc;
+            this.term = term;
+            this.number = number;
+        }
+
+        void requireHeld() {
+            term.requireValid(Duration.ZERO);
+            jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+                if (held == null) {
+                    // What the enclosing transaction wrote after the nested one failed is guarded all the same.
+                    guard.fence(term, connection);
+                } else {
+                    held.confirm();
+                    // A listener that runs before the commit, but after this, enters anew.
+                    held = null;
+                }
+                return true;
+            });
+            term.requireValid(Duration.ZERO);
+        }
+    }
+
+    /** In the order in which they were entered. */
+    private final List<Fence> fences = new ArrayList<>();
+
+    /** How many fences were entered before each savepoint. One that is missing is older than all of them. */
+    private final IdentityHashMap<Object, Long> enteredBefore = new IdentityHashMap<>();
+
+    private long entered;
+
+    private TransactionFences() {}
+
+    /** Those of the current transaction. */
+    static TransactionFences current() {
+        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            if (each instanceof TransactionFences present) {
+                return present;
+            }
+        }
+        TransactionFences first = new TransactionFences();
+        TransactionSynchronizationManager.registerSynchronization(first);
+        return first;
+    }
+
+    /** Fences the transaction, and has that checked before the commit. */
+    FencedTransaction enter(JdbcGuard guard, JdbcTemplate jdbc, Term term, Connection connection) throws SQLException {
+        for (Fence fence : fences) {
+            if (fence.guard == guard && fence.term == term) {
+                FencedTransaction held = fence.held;
+                if (held != null) {
+                    guard.fence(term, connection);
+                    return held;
+                }
+                fences.remove(fence);
+                break;
+            }
+        }
+        Fence fence = new Fence(guard, jdbc, term, ++entered);
+        fences.add(fence);
+        fence.held = guard.enter(term, connection);
+        return fence.held;
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+        enteredBefore.put(savepoint, entered);
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+        long kept = enteredBefore.getOrDefault(savepoint, 0L);
+        for (Fence fence : fences) {
+            if (fence.number > kept) {
+                fence.held = null;
+            }
+        }
+    }
+
+    @Override
+    public void beforeCommit(boolean readOnly) {
+        for (int i = fences.size() - 1; i >= 0; i--) {
+            fences.get(i).requireHeld();
+        }
+    }
+}
