@@ -9,6 +9,7 @@ import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.internal.work.FailureText;
 import io.mandate.election.internal.work.NestedWrites;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -126,7 +127,7 @@ public final class FileGuard implements Guard<FileDraft> {
         this.path = path;
         this.options = options;
         this.directory = new VersionDirectory(path, options);
-        this.publication = new Publication(directory, options);
+        this.publication = new Publication(directory, options, Files::createLink);
         this.nested = new NestedWrites(path, path.toString());
     }
 

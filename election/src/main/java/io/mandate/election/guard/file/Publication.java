@@ -5,7 +5,6 @@ import io.mandate.election.guard.OutcomeUnknownException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,12 +18,19 @@ import org.slf4j.LoggerFactory;
 final class Publication {
     private static final Logger LOG = LoggerFactory.getLogger(Publication.class);
 
+    /** Makes a hard link, as link(2) does. Tests make it fail. */
+    interface Links {
+        void create(Path link, Path existing) throws IOException;
+    }
+
     private final VersionDirectory directory;
     private final FileOptions options;
+    private final Links links;
 
-    Publication(VersionDirectory directory, FileOptions options) {
+    Publication(VersionDirectory directory, FileOptions options, Links links) {
         this.directory = directory;
         this.options = options;
+        this.links = links;
     }
 
     /**
@@ -32,7 +38,8 @@ final class Publication {
      *
      * @return false if it is not; nothing was written
      * @throws io.mandate.election.TermEndedException if the term is over by its own deadline; nothing was written
-     * @throws OutcomeUnknownException if the version was written, and may not survive a loss of power
+     * @throws OutcomeUnknownException if the version was written, and may not survive a loss of power; or if the disk
+     *     failed so that it may have been
      * @throws IOException if nothing was written
      */
     boolean publish(Term term, Revision next) throws IOException {
@@ -57,13 +64,17 @@ final class Publication {
     /** Writes the version under another name, and gives it its own. */
     private boolean name(Term term, Revision next) throws IOException {
         Path unfinished = directory.temporary(VersionDirectory.Kind.UNFINISHED, next.version());
-        try (FileChannel file = FileChannel.open(unfinished, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            passed(WriteStep.ANNOUNCED);
-            if (!directory.isNewest(next.version() - 1)) {
-                return false;
+        try {
+            // Closed before the link: a failure to close must not be taken for one of a write that took effect.
+            try (FileChannel file =
+                    FileChannel.open(unfinished, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                passed(WriteStep.ANNOUNCED);
+                if (!directory.isNewest(next.version() - 1)) {
+                    return false;
+                }
+                passed(WriteStep.LOOKED);
+                Disk.writeAndForce(file, next.encoded());
             }
-            passed(WriteStep.LOOKED);
-            Disk.writeAndForce(file, next.encoded());
             passed(WriteStep.FORCED);
             term.requireValid(Duration.ZERO);
             return link(directory.path(next.version()), unfinished);
@@ -74,17 +85,37 @@ final class Publication {
 
     private boolean link(Path version, Path unfinished) throws IOException {
         try {
-            Files.createLink(version, unfinished);
+            links.create(version, unfinished);
         } catch (FileAlreadyExistsException | NoSuchFileException overtaken) {
             return false;
-        } catch (FileSystemException | UnsupportedOperationException refused) {
-            throw new IOException(
-                    version + " could not be created by a hard link: use a local file system that has them, such as"
-                            + " ext4, XFS or Btrfs",
-                    refused);
+        } catch (IOException | UnsupportedOperationException refused) {
+            if (!isLinked(version, unfinished, refused)) {
+                throw new IOException(
+                        version + " could not be created by a hard link: use a local file system that has them, such as"
+                                + " ext4, XFS or Btrfs",
+                        refused);
+            }
         }
         passed(WriteStep.LINKED);
         return true;
+    }
+
+    /** After a link that reported a failure, which an I/O error may do although the name was made. */
+    private boolean isLinked(Path version, Path unfinished, Exception refused) {
+        try {
+            // In this order: the unfinished file is deleted before a version that was linked to it is pruned.
+            if (Files.notExists(version) && Files.exists(unfinished)) {
+                return false;
+            }
+            return Files.isSameFile(version, unfinished);
+        } catch (IOException unreadable) {
+            refused.addSuppressed(unreadable);
+            throw new OutcomeUnknownException(
+                    directory.plain().toString(),
+                    "the link to " + version + " failed (" + refused.getMessage() + "), and the directory does not show"
+                            + " whether it was made; check the disk, then read the file",
+                    refused);
+        }
     }
 
     /** A failure here does not undo the write; the next write repeats these steps. */
@@ -97,7 +128,7 @@ final class Publication {
                     copy(newest);
                 }
             });
-        } catch (IOException failed) {
+        } catch (IOException | RuntimeException failed) {
             LOG.warn(
                     "file-not-tidied file={} version={}: old versions may be left, and the plain file may be old",
                     directory.plain(),

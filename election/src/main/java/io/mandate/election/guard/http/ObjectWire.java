@@ -95,14 +95,25 @@ final class ObjectWire {
         boolean neverConnected = cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException;
         // With this set the JDK sends a PUT again by itself, so that a refused connection may be the second one.
         boolean sentAgain = System.getProperty("jdk.httpclient.enableAllMethodRetry") != null;
+        // Or it is the one to where a redirect led, after the write was done.
+        boolean redirected = client.followRedirects() != HttpClient.Redirect.NEVER;
         return new Reply.Lost(
                 "no answer from " + ObjectRequest.name(request.uri()) + " (" + cause + ")",
                 cause,
-                request.upload() != null && (!neverConnected || sentAgain));
+                request.upload() != null && (!neverConnected || sentAgain || redirected));
     }
 
     private Reply reply(ObjectRequest request, HttpResponse<BoundedBody.Body> response) {
         int status = response.statusCode();
+        if (request.upload() != null
+                && (status == 303 || !response.request().method().equals("PUT"))) {
+            // "See Other" is also how a server may say that it has written (RFC 9110, 15.4.4).
+            return new Reply.Lost(
+                    "the write of " + ObjectRequest.name(request.uri()) + " was redirected to a GET, which does not say"
+                            + " whether it was written: use the address that the redirect leads to",
+                    null,
+                    true);
+        }
         // 501 is what some stores say to a condition that they do not know.
         if ((status >= 500 && status != 501) || status == 408 || status == 429) {
             boolean maybeApplied = request.upload() != null && status != 429;
@@ -115,15 +126,6 @@ final class ObjectWire {
 
     private Reply replyToWrite(
             ObjectRequest request, ObjectRequest.Upload upload, HttpResponse<BoundedBody.Body> response) {
-        if (!response.request().method().equals("PUT")) {
-            return new Reply.Refused(new GuardException(
-                    "the write of " + ObjectRequest.name(request.uri())
-                            + " was redirected and became a "
-                            + response.request().method()
-                            + ", nothing was written: use a client that does not follow redirects, and the address they"
-                            + " lead to",
-                    null));
-        }
         return switch (response.statusCode()) {
             case 200, 201, 204 ->
                 new Reply.Stored(response.headers()
@@ -189,7 +191,7 @@ final class ObjectWire {
         String type = headers.firstValue("Content-Type").orElse("application/octet-stream");
         long number = token.map(text -> token(name, text)).orElse(0L);
         String election = metadata(name, headers, options.electionHeader())
-                .map(text -> URLDecoder.decode(text, StandardCharsets.UTF_8))
+                .map(text -> election(name, text))
                 .orElse("");
         return new Version(
                 new StoredObject(Content.owning(content).as(type), etag, number),
@@ -236,6 +238,14 @@ final class ObjectWire {
             throw malformed(name, header, String.join(", ", values), "single value");
         }
         return values.stream().findFirst().map(String::strip);
+    }
+
+    private String election(String name, String text) {
+        try {
+            return URLDecoder.decode(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException notEncoded) {
+            throw malformed(name, options.electionHeader(), text, "name of an election");
+        }
     }
 
     private long token(String name, String text) {

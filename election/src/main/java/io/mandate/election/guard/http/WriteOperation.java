@@ -119,7 +119,8 @@ final class WriteOperation
 
     @Override
     public Optional<OutcomeUnknownException> givenUp() {
-        return inDoubt || phase == Phase.SENDING
+        // While LEARNING the write is done, so that "nothing was written" would be false.
+        return inDoubt || phase == Phase.SENDING || phase == Phase.LEARNING
                 ? Optional.of(unknown("the writer was interrupted before the answer came"))
                 : Optional.empty();
     }

@@ -101,7 +101,7 @@ class LostAnswerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {500, 502, 504, 202, 412})
+    @ValueSource(ints = {500, 502, 504, 202, 303, 412})
     void anAnswerThatDoesNotTellTheTruthIsNotBelieved(int status) throws Exception {
         server.faults.add(appliedButStatus(status));
 
@@ -334,6 +334,45 @@ class LostAnswerTest {
                 .isInstanceOf(OutcomeUnknownException.class);
         assertThat(Thread.interrupted()).isTrue();
         answers.countDown();
+    }
+
+    @Test
+    void aWriterInterruptedAfterTheAnswerIsNotToldThatNothingWasWritten() throws Exception {
+        server.tellsETagOfPut = false;
+        ObjectGuard interrupted = ObjectGuard.on(client)
+                .signer((request, body) -> {
+                    if (server.puts.get() == 2) {
+                        Thread.currentThread().interrupt();
+                    }
+                })
+                .build(uri);
+        CountDownLatch answers = new CountDownLatch(1);
+        server.faults.add((exchange, put) -> {
+            server.stallsBodies = answers;
+            return true;
+        });
+
+        assertThatThrownBy(() -> interrupted.update(term, ObjectGuardTest::plusOne))
+                .isInstanceOf(OutcomeUnknownException.class);
+
+        assertThat(Thread.interrupted()).isTrue();
+        answers.countDown();
+        assertThat(content()).isEqualTo("2");
+    }
+
+    @Test
+    void aWriteThatIsAnsweredByARedirectToItsResultIsFoundToBeDone() throws Exception {
+        HttpClient following = HttpClient.newBuilder()
+                .followRedirects(HttpClient.Redirect.NORMAL)
+                .build();
+        server.faults.add((exchange, put) -> {
+            exchange.getResponseHeaders().set("Location", uri.toString());
+            return appliedButStatus(303).on(exchange, put);
+        });
+
+        ObjectGuard.on(following).build(uri).update(term, ObjectGuardTest::plusOne);
+
+        assertThat(content()).isEqualTo("2");
     }
 
     @Test
