@@ -9,6 +9,7 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.WrongElectionException;
 import io.mandate.election.internal.StoppedTerm;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,8 +55,9 @@ import org.junit.jupiter.api.Timeout;
  * }</pre>
  *
  * <p>Each test needs a resource that is new and empty. The suite makes the work fail after its changes, which is where
- * most crashes show. It cannot stop a guard between two requests of its own: if yours sends several for one write, test
- * that with faults of your server.
+ * most crashes show. Two checks need a fault that only you can make, and are skipped unless you override
+ * {@link #provokeCaughtError} and {@link #openLosingAnAnswer}. The suite cannot stop a guard between two requests of
+ * its own: if yours sends several for one write, test that with faults of your server.
  *
  * @param <R> what guarded work acts on
  */
@@ -87,6 +90,22 @@ public abstract class GuardConformance<R> {
      */
     protected long nextToken(String election) throws Exception {
         return tokens.incrementAndGet();
+    }
+
+    /**
+     * Within guarded work, makes a request of the resource fail, and catches the error. Choose the error that does most
+     * harm, such as one that aborts the transaction. By default the check that needs it is skipped.
+     */
+    protected void provokeCaughtError(R resource) throws Exception {
+        Assumptions.abort("override provokeCaughtError, unless the work sends no requests to the resource");
+    }
+
+    /**
+     * As {@link #open}, but the first write of this guard takes effect, and then its connection breaks before the
+     * answer. By default the check that needs it is skipped.
+     */
+    protected Guard<R> openLosingAnAnswer() throws Exception {
+        return Assumptions.abort("override openLosingAnAnswer, unless no answer of the resource can be lost");
     }
 
     private Term nextTerm() throws Exception {
@@ -295,6 +314,75 @@ public abstract class GuardConformance<R> {
         assertThat(entries()).isEmpty();
 
         assertThat(open().once(term, "invoice 7", appending("done", "result"))).isEqualTo("result");
+        assertThat(entries()).containsExactly("done");
+    }
+
+    /** What a guard says of a write. */
+    private enum Outcome {
+        WRITTEN,
+        NOT_WRITTEN,
+        UNKNOWN;
+
+        static Outcome of(Runnable write) {
+            try {
+                write.run();
+                return WRITTEN;
+            } catch (OutcomeUnknownException unknown) {
+                return UNKNOWN;
+            } catch (GuardException refused) {
+                return NOT_WRITTEN;
+            }
+        }
+    }
+
+    @Test
+    void workThatCatchesAnErrorIsWrittenWholeOrNotAtAllAndTheCallerIsToldWhich() throws Exception {
+        Guard<R> guard = open();
+        GuardedWork<R, String> catching = resource -> {
+            append(resource, "before");
+            provokeCaughtError(resource);
+            try {
+                append(resource, "after");
+            } catch (Exception refusedToo) {
+                return "without the second entry";
+            }
+            return "";
+        };
+        for (boolean once : new boolean[] {false, true}) {
+            Term old = nextTerm();
+            guard.fence(old);
+            Term term = nextTerm();
+            List<String> none = entries();
+            List<String> whole = new ArrayList<>(none);
+            whole.addAll(List.of("before", "after"));
+
+            Outcome told = Outcome.of(
+                    once ? () -> guard.once(term, "invoice 7", catching) : () -> guard.update(term, catching));
+
+            assertThat(entries())
+                    .as("after %s", told)
+                    .isIn(
+                            switch (told) {
+                                case WRITTEN -> List.of(whole);
+                                case NOT_WRITTEN -> List.of(none);
+                                case UNKNOWN -> List.of(whole, none);
+                            });
+            if (told == Outcome.WRITTEN) {
+                assertRefused(old, StaleTokenException.class);
+            }
+        }
+    }
+
+    @Test
+    void aWriteWhoseAnswerIsLostIsNotReportedAsNotWritten() throws Exception {
+        Guard<R> losing = openLosingAnAnswer();
+        Term term = nextTerm();
+
+        Outcome told = Outcome.of(() -> losing.once(term, "invoice 7", appending("done", "first")));
+
+        assertThat(entries()).as("the write whose answer was lost").containsExactly("done");
+        assertThat(told).isNotEqualTo(Outcome.NOT_WRITTEN);
+        assertThat(open().once(term, "invoice 7", appending("again", "second"))).isEqualTo("first");
         assertThat(entries()).containsExactly("done");
     }
 

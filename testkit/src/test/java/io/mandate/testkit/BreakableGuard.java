@@ -5,6 +5,7 @@ import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.StoppedTerm;
 import java.util.ArrayList;
@@ -34,8 +35,13 @@ final class BreakableGuard implements Guard<List<String>> {
         TAKES_ANY_ID,
         WRAPS_EXCEPTIONS,
         IGNORES_THE_ELECTION,
-        IGNORES_THE_END_OF_THE_TERM
+        IGNORES_THE_END_OF_THE_TERM,
+        COMMITS_AFTER_AN_ABORT,
+        TAKES_A_LOST_ANSWER_FOR_A_REFUSAL
     }
+
+    /** Stands in a draft whose transaction the resource has aborted. */
+    private static final String ABORTED = "aborted";
 
     /** What the resource holds, replaced as a whole. */
     private record State(Fence fence, Map<String, String> operations, List<String> entries) {}
@@ -55,10 +61,22 @@ final class BreakableGuard implements Guard<List<String>> {
 
     private final Resource resource;
     private final Fault fault;
+    private boolean losesAnAnswer;
 
     BreakableGuard(Resource resource, Fault fault) {
         this.resource = resource;
         this.fault = fault;
+    }
+
+    /** Drops the changes so far, as a database does with the victim of a deadlock. */
+    static void abort(List<String> draft) {
+        draft.clear();
+        draft.add(ABORTED);
+    }
+
+    BreakableGuard losingAnAnswer() {
+        losesAnAnswer = true;
+        return this;
     }
 
     @Override
@@ -124,6 +142,9 @@ final class BreakableGuard implements Guard<List<String>> {
                 compared = admit(seen.fence, term);
             }
             T result = run(term, change, entries, operations);
+            if (entries.remove(ABORTED) && fault != Fault.COMMITS_AFTER_AN_ABORT) {
+                throw GuardException.nothingWritten("list", "aborted", null);
+            }
             State next = new State(compared, operations, List.copyOf(entries));
             if (fault == Fault.FORGETS_CHANGES) {
                 next = new State(compared, operations, seen.entries);
@@ -133,6 +154,11 @@ final class BreakableGuard implements Guard<List<String>> {
                 return result;
             }
             if (resource.state.compareAndSet(seen, next)) {
+                if (losesAnAnswer) {
+                    throw fault == Fault.TAKES_A_LOST_ANSWER_FOR_A_REFUSAL
+                            ? GuardException.nothingWritten("list", "no answer", null)
+                            : new OutcomeUnknownException("list", "no answer", null);
+                }
                 return result;
             }
         }

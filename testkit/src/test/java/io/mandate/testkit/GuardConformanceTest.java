@@ -42,6 +42,12 @@ class GuardConformanceTest {
             Map.entry(
                     Fault.WRAPS_EXCEPTIONS,
                     List.of("theCallerGetsUncheckedExceptionsOfTheWorkAsTheyAreAndCheckedOnesAsTheCause")),
+            Map.entry(
+                    Fault.COMMITS_AFTER_AN_ABORT,
+                    List.of("workThatCatchesAnErrorIsWrittenWholeOrNotAtAllAndTheCallerIsToldWhich")),
+            Map.entry(
+                    Fault.TAKES_A_LOST_ANSWER_FOR_A_REFUSAL,
+                    List.of("aWriteWhoseAnswerIsLostIsNotReportedAsNotWritten")),
             Map.entry(Fault.IGNORES_THE_ELECTION, List.of("aTermOfAnotherElectionIsRefused")),
             Map.entry(Fault.IGNORES_THE_END_OF_THE_TERM, List.of("aTermThatIsOverIsRefused")));
 
@@ -62,6 +68,16 @@ class GuardConformanceTest {
         @Override
         protected void append(List<String> entries, String entry) {
             entries.add(entry);
+        }
+
+        @Override
+        protected void provokeCaughtError(List<String> entries) {
+            BreakableGuard.abort(entries);
+        }
+
+        @Override
+        protected Guard<List<String>> openLosingAnAnswer() {
+            return new BreakableGuard(resource, fault).losingAnAnswer();
         }
 
         @Override

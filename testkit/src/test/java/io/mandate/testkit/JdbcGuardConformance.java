@@ -1,7 +1,10 @@
 package io.mandate.testkit;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -11,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The suite on a guarded table of a database. */
@@ -19,8 +23,16 @@ abstract class JdbcGuardConformance extends GuardConformance<Connection> {
 
     private final String table = "ledger_" + TABLES.incrementAndGet();
 
+    @AutoClose
+    private final BreakingRelay relay = new BreakingRelay();
+
     /** The same for all tests. */
     abstract DataSource database();
+
+    /** The same database, by way of another port on this machine. */
+    abstract DataSource databaseAt(int port);
+
+    abstract int port();
 
     @BeforeEach
     void createTables() throws SQLException {
@@ -47,6 +59,19 @@ abstract class JdbcGuardConformance extends GuardConformance<Connection> {
             insert.setString(1, entry);
             insert.executeUpdate();
         }
+    }
+
+    /** PostgreSQL aborts the transaction, and H2 undoes only the statement. */
+    @Override
+    protected void provokeCaughtError(Connection connection) {
+        assertThatThrownBy(() -> append(connection, "x".repeat(101))).isInstanceOf(SQLException.class);
+    }
+
+    @Override
+    protected Guard<Connection> openLosingAnAnswer() throws IOException {
+        return JdbcGuard.on(relay.breakingAtCommit(databaseAt(relay.start(port()))))
+                .resource(table)
+                .build();
     }
 
     @Override

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("integration")
 class PostgresGuardConformanceTest extends JdbcGuardConformance {
@@ -34,5 +35,17 @@ class PostgresGuardConformanceTest extends JdbcGuardConformance {
     DataSource database() {
         Assumptions.assumeTrue(server.isPresent());
         return server.orElseThrow().getPostgresDatabase();
+    }
+
+    @Override
+    DataSource databaseAt(int port) {
+        PGSimpleDataSource database = (PGSimpleDataSource) database();
+        database.setPortNumbers(new int[] {port});
+        return database;
+    }
+
+    @Override
+    int port() {
+        return server.orElseThrow().getPort();
     }
 }

@@ -5,6 +5,7 @@ import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.OutcomeUnknownException;
 import org.jspecify.annotations.Nullable;
 
 /** Guards a document of a service that offers compare-and-set. */
@@ -26,7 +27,7 @@ final class DocumentGuard implements Guard<DocumentDraft> {
             Fence fence = seen.fence().admit(name, term); // throws if the token is smaller than the largest
             DocumentDraft draft = new DocumentDraft(seen);
             T result = run(term, work, draft);
-            if (service.replace(name, seen, new Document(draft.text(), fence, draft.operations))) {
+            if (replace(seen, new Document(draft.text(), fence, draft.operations))) {
                 return result;
             }
         }
@@ -45,6 +46,14 @@ final class DocumentGuard implements Guard<DocumentDraft> {
             draft.operations.put(operationId, result);
             return result;
         });
+    }
+
+    private boolean replace(Document seen, Document next) {
+        try {
+            return service.replace(name, seen, next);
+        } catch (RuntimeException noAnswer) {
+            throw new OutcomeUnknownException(name, "the service failed; repeat by once(…), or read first", noAnswer);
+        }
     }
 
     private <T extends @Nullable Object> T run(Term term, GuardedWork<DocumentDraft, T> work, DocumentDraft draft) {

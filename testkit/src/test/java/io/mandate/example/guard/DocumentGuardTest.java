@@ -28,6 +28,23 @@ class DocumentGuardTest extends GuardConformance<DocumentDraft> {
     }
 
     @Override
+    protected Guard<DocumentDraft> openLosingAnAnswer() {
+        Documents losing = new Documents() {
+            @Override
+            public Document read(String name) {
+                return service.read(name);
+            }
+
+            @Override
+            public boolean replace(String name, Document seen, Document next) {
+                service.replace(name, seen, next);
+                throw new IllegalStateException("connection reset");
+            }
+        };
+        return new DocumentGuard(losing, "prices");
+    }
+
+    @Override
     protected void append(DocumentDraft document, String entry) {
         document.write(document.text() + entry + "\n");
     }

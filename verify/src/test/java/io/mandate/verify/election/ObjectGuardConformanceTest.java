@@ -38,6 +38,12 @@ class ObjectGuardConformanceTest extends GuardConformance<ObjectDraft> {
     }
 
     @Override
+    protected Guard<ObjectDraft> openLosingAnAnswer() {
+        server.loseAnAnswer();
+        return guard();
+    }
+
+    @Override
     protected void append(ObjectDraft object, String entry) {
         object.write(Content.utf8(object.content().utf8() + entry + "\n"));
     }

@@ -18,6 +18,7 @@ final class ObjectServer implements AutoCloseable {
     private final HttpServer server;
     private final Map<String, Stored> objects = new HashMap<>();
     private long versions;
+    private boolean losesAnAnswer;
 
     ObjectServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -28,6 +29,11 @@ final class ObjectServer implements AutoCloseable {
 
     String uri(String object) {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/" + object;
+    }
+
+    /** The next write takes effect, and its connection is closed without an answer. */
+    synchronized void loseAnAnswer() {
+        losesAnAnswer = true;
     }
 
     private synchronized void answer(HttpExchange exchange) throws IOException {
@@ -46,6 +52,11 @@ final class ObjectServer implements AutoCloseable {
             });
             Stored stored = new Stored(content, "\"" + ++versions + "\"", metadata);
             objects.put(path, stored);
+            if (losesAnAnswer) {
+                losesAnAnswer = false;
+                exchange.close();
+                return;
+            }
             exchange.getResponseHeaders().set("ETag", stored.etag());
             exchange.sendResponseHeaders(200, -1);
         } else if (objects.containsKey(path)) {
