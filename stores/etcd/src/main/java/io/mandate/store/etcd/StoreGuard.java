@@ -2,16 +2,12 @@ package io.mandate.store.etcd;
 
 import com.google.protobuf.ByteString;
 import io.mandate.election.Term;
-import io.mandate.election.TermEnd;
-import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.OutcomeUnknownException;
-import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.WrongElectionException;
-import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.work.CompletionFailure;
 import io.mandate.election.internal.work.FailureText;
@@ -21,9 +17,7 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
-import io.mandate.etcdapi.KeyValue;
-import io.mandate.etcdapi.TxnRequest;
-import io.mandate.etcdapi.TxnResponse;
+import io.mandate.store.etcd.MarkedWrites.Holder;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -31,11 +25,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -86,8 +77,6 @@ public final class StoreGuard implements Guard<StoreChanges> {
     /** Of several writers one succeeds each time, so that chance alone does not lead to so many conflicts. */
     private static final int CONFLICTS_MAX = 1_000;
 
-    private static final int USED_MARKS_AT_ONCE = 8;
-    private static final String MARK = "/mandate/mark/";
     private static final String OPERATIONS = "/mandate/operation/";
     private static final String OWNER = "/mandate/election";
 
@@ -95,24 +84,15 @@ public final class StoreGuard implements Guard<StoreChanges> {
     private final String resource;
     private final Clock clock;
     private final NestedWrites nested;
-    private final String id = UUID.randomUUID().toString();
-    /** Marks of writes that were answered. Later writes delete them; otherwise they end with the lease. */
-    private final Queue<ByteString> usedMarks = new ConcurrentLinkedQueue<>();
-
+    private final MarkedWrites writes;
     private final AtomicInteger operationsDone = new AtomicInteger();
     private volatile @Nullable Holder lastHolder;
-
-    /** A leader's key in the election. */
-    private record Holder(String election, long token, ByteString key, long leaseId) {
-        boolean isOf(Term term) {
-            return token == term.token() && election.equals(term.election());
-        }
-    }
 
     private StoreGuard(EtcdStore store, String resource, Clock clock) {
         this.store = store;
         this.resource = resource;
         this.clock = clock;
+        this.writes = new MarkedWrites(store, resource);
         this.nested = new NestedWrites(List.of(store, resource), resource);
     }
 
@@ -178,7 +158,7 @@ public final class StoreGuard implements Guard<StoreChanges> {
                             ? GuardException.nothingWritten(resource, FailureText.of(cause), cause)
                             : new CompletionException(cause);
                 })
-                .thenCompose(holder -> transact(term, holder, own));
+                .thenCompose(holder -> writes.send(term, holder, own));
     }
 
     /**
@@ -264,7 +244,8 @@ public final class StoreGuard implements Guard<StoreChanges> {
                     Entry own = candidates.stream()
                             .filter(candidate -> candidate.creation() == term.token())
                             .findFirst()
-                            .orElseThrow(() -> over(term, candidates.stream().findFirst()));
+                            .orElseThrow(
+                                    () -> writes.over(term, candidates.stream().findFirst()));
                     return new Holder(term.election(), term.token(), ByteString.copyFromUtf8(own.key()), own.leaseId());
                 })
                 .thenCompose(holder -> requireOwner(term).thenApply(owner -> holder))
@@ -285,96 +266,6 @@ public final class StoreGuard implements Guard<StoreChanges> {
             }
             return term.election();
         });
-    }
-
-    private CompletableFuture<GuardedWrite<Long>> transact(Term term, Holder holder, StoreChanges changes) {
-        ByteString mark = ByteString.copyFromUtf8(resource + MARK + id + "/" + UUID.randomUUID());
-        TxnRequest.Builder txn = TxnRequest.newBuilder()
-                .addCompare(Transactions.wasCreatedAt(holder.key(), holder.token()))
-                .addCompare(Transactions.isAt(mark, 0))
-                .addAllCompare(changes.expected())
-                .addAllSuccess(changes.operations())
-                .addSuccess(Transactions.put(mark, ByteString.EMPTY, holder.leaseId()))
-                .addFailure(Transactions.get(holder.key()))
-                .addFailure(Transactions.get(mark));
-        for (int i = 0; i < USED_MARKS_AT_ONCE; i++) {
-            ByteString used = usedMarks.poll();
-            if (used != null) {
-                txn.addSuccess(Transactions.delete(used));
-            }
-        }
-        AtomicInteger attempts = new AtomicInteger();
-        return store.transact(txn.build(), holder.leaseId(), attempts::set)
-                .handle((answer, failure) -> answer == null
-                        ? failed(term, failure, attempts.get())
-                        : judged(term, holder, mark, answer, attempts.get()))
-                .thenCompose(judged -> judged);
-    }
-
-    private CompletableFuture<GuardedWrite<Long>> failed(Term term, Throwable failure, int attempts) {
-        if (EtcdStore.isNoSuchLease(failure)) {
-            // Without its lease the leader has no key either.
-            return superseded(term, attempts);
-        }
-        Throwable cause = CompletionFailure.causeOf(failure);
-        String why = FailureText.of(cause);
-        return CompletableFuture.failedFuture(
-                attempts == 0 || EtcdStore.isRefused(failure)
-                        ? GuardException.nothingWritten(resource, why, cause)
-                        : new OutcomeUnknownException(
-                                resource,
-                                why + "; repeat the write if it was done by once(…), else read first",
-                                cause));
-    }
-
-    private CompletableFuture<GuardedWrite<Long>> judged(
-            Term term, Holder holder, ByteString mark, TxnResponse answer, int attempts) {
-        long revision = answer.getHeader().getRevision();
-        if (answer.getSucceeded()) {
-            usedMarks.add(mark);
-            return CompletableFuture.completedFuture(new GuardedWrite.Written<>(revision));
-        }
-        List<KeyValue> marks = answer.getResponses(1).getResponseRange().getKvsList();
-        if (!marks.isEmpty()) {
-            usedMarks.add(mark);
-            return CompletableFuture.completedFuture(
-                    new GuardedWrite.Written<>(marks.get(0).getModRevision()));
-        }
-        boolean leads = answer.getResponses(0).getResponseRange().getKvsList().stream()
-                .anyMatch(kv -> kv.getCreateRevision() == holder.token());
-        return leads
-                ? CompletableFuture.completedFuture(new GuardedWrite.Conflict<>(revision))
-                : superseded(term, attempts);
-    }
-
-    /** @param attempts of the request: the first of several may have taken effect, and its mark ended with the lease */
-    private CompletableFuture<GuardedWrite<Long>> superseded(Term term, int attempts) {
-        return ElectionQueue.first(store, term.election())
-                .<GuardedWrite<Long>>thenApply(first -> {
-                    RuntimeException over = over(term, first);
-                    throw attempts <= 1
-                            ? over
-                            : new OutcomeUnknownException(
-                                    resource,
-                                    "the answer was lost, and the term ended before the request was repeated;"
-                                            + " repeat the write in another term if it was done by once(…), else read"
-                                            + " first",
-                                    over);
-                })
-                .toCompletableFuture();
-    }
-
-    private RuntimeException over(Term term, Optional<Entry> first) {
-        Optional<Entry> leader = first.filter(candidate -> candidate.creation() > term.token());
-        if (leader.isPresent()) {
-            return StaleTokenException.of(resource, term, leader.get().creation());
-        }
-        TermAccess.superseded(term);
-        return new TermEndedException(
-                "write to " + resource + " refused, nothing was written: this store has no key of term " + term.token()
-                        + " in election " + term.election() + ", which is over, or held on another store; stop this"
-                        + " work, and guard keys only in the store that the election is held on",
-                TermEnd.SUPERSEDED);
     }
 
     /** Deletes old operations, now and then. A failure here does not fail the operation, which is done. */

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,7 @@ class StoreGuardConformanceTest extends GuardConformance<StoreChanges> {
 
     private final Map<String, Entry> leaders = new HashMap<>();
     private EtcdStore store;
+    private @Nullable EtcdStore losing;
     private String key;
     private long lease;
 
@@ -38,6 +40,9 @@ class StoreGuardConformanceTest extends GuardConformance<StoreChanges> {
     void close() {
         store.revoke(lease).join();
         store.close();
+        if (losing != null) {
+            losing.close();
+        }
     }
 
     /** A candidate's key, as an election creates it when the one before is deleted. */
@@ -57,6 +62,14 @@ class StoreGuardConformanceTest extends GuardConformance<StoreChanges> {
     @Override
     protected Guard<StoreChanges> open() {
         return StoreGuard.on(store, key);
+    }
+
+    @Override
+    protected Guard<StoreChanges> openLosingAnAnswer() {
+        FaultyChannel channel = new FaultyChannel(NODE.channel());
+        channel.faults.add(FaultyChannel.LOSE_ANSWER);
+        losing = EtcdStore.on(channel);
+        return StoreGuard.on(losing, key);
     }
 
     @Override

@@ -1,0 +1,177 @@
+package io.mandate.store.etcd;
+
+import com.google.protobuf.ByteString;
+import io.mandate.election.Term;
+import io.mandate.election.TermEnd;
+import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.GuardedWrite;
+import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.internal.work.FailureText;
+import io.mandate.election.store.Entry;
+import io.mandate.etcdapi.KeyValue;
+import io.mandate.etcdapi.TxnRequest;
+import io.mandate.etcdapi.TxnResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the transactions of a {@link StoreGuard}, and finds out what became of them.
+ *
+ * <p>Each puts a key of its own, its mark, on the leader's lease, and requires that the mark is absent. An answer tells
+ * only of the copy that it answers. So a request that was sent more than once is settled by its mark alone, and that
+ * mark stays until the lease ends: it refuses a copy that is still on its way. Thread-safe.
+ */
+final class MarkedWrites {
+    private static final int USED_MARKS_AT_ONCE = 8;
+    private static final String MARK = "/mandate/mark/";
+
+    /** The value of a mark that was put in the place of its write, so that the write never takes effect. */
+    private static final ByteString CANCELLED = ByteString.copyFromUtf8("cancelled");
+
+    /** A leader's key in the election. */
+    record Holder(String election, long token, ByteString key, long leaseId) {
+        boolean isOf(Term term) {
+            return token == term.token() && election.equals(term.election());
+        }
+    }
+
+    private final EtcdStore store;
+    private final String resource;
+    private final String id = UUID.randomUUID().toString();
+
+    /** Marks of writes that were sent once, and answered. Later writes delete them. */
+    private final Queue<ByteString> usedMarks = new ConcurrentLinkedQueue<>();
+
+    MarkedWrites(EtcdStore store, String resource) {
+        this.store = store;
+        this.resource = resource;
+    }
+
+    CompletableFuture<GuardedWrite<Long>> send(Term term, Holder holder, StoreChanges changes) {
+        ByteString mark = ByteString.copyFromUtf8(resource + MARK + id + "/" + UUID.randomUUID());
+        TxnRequest.Builder txn = TxnRequest.newBuilder()
+                .addCompare(Transactions.wasCreatedAt(holder.key(), holder.token()))
+                .addCompare(Transactions.isAt(mark, 0))
+                .addAllCompare(changes.expected())
+                .addAllSuccess(changes.operations())
+                .addSuccess(Transactions.put(mark, ByteString.EMPTY, holder.leaseId()))
+                .addFailure(Transactions.get(holder.key()))
+                .addFailure(Transactions.get(mark));
+        for (int i = 0; i < USED_MARKS_AT_ONCE; i++) {
+            ByteString used = usedMarks.poll();
+            if (used != null) {
+                txn.addSuccess(Transactions.delete(used));
+            }
+        }
+        AtomicInteger attempts = new AtomicInteger();
+        return store.transact(txn.build(), holder.leaseId(), attempts::set)
+                .handle((answer, failure) -> answer == null
+                        ? failed(term, failure, attempts.get())
+                        : judged(term, holder, mark, answer, attempts.get() > 1))
+                .thenCompose(judged -> judged);
+    }
+
+    private CompletableFuture<GuardedWrite<Long>> failed(Term term, Throwable failure, int attempts) {
+        if (EtcdStore.isNoSuchLease(failure)) {
+            // Without its lease the leader has no key either.
+            return superseded(term, attempts > 1);
+        }
+        Throwable cause = CompletionFailure.causeOf(failure);
+        String why = FailureText.of(cause);
+        return CompletableFuture.failedFuture(
+                attempts == 0 || (attempts == 1 && EtcdStore.isRefused(failure))
+                        ? GuardException.nothingWritten(resource, why, cause)
+                        : unknown(why, cause));
+    }
+
+    private CompletableFuture<GuardedWrite<Long>> judged(
+            Term term, Holder holder, ByteString mark, TxnResponse answer, boolean repeated) {
+        long revision = answer.getHeader().getRevision();
+        if (answer.getSucceeded()) {
+            if (!repeated) {
+                usedMarks.add(mark);
+            }
+            return CompletableFuture.completedFuture(new GuardedWrite.Written<>(revision));
+        }
+        List<KeyValue> marks = answer.getResponses(1).getResponseRange().getKvsList();
+        if (!marks.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new GuardedWrite.Written<>(marks.get(0).getModRevision()));
+        }
+        boolean leads = answer.getResponses(0).getResponseRange().getKvsList().stream()
+                .anyMatch(kv -> kv.getCreateRevision() == holder.token());
+        if (!leads) {
+            return superseded(term, repeated);
+        }
+        GuardedWrite<Long> conflict = new GuardedWrite.Conflict<>(revision);
+        return repeated ? cancelled(holder, mark, conflict) : CompletableFuture.completedFuture(conflict);
+    }
+
+    /** An expectation that failed may hold later, as when a key is deleted again, and admit a late copy. */
+    private CompletableFuture<GuardedWrite<Long>> cancelled(
+            Holder holder, ByteString mark, GuardedWrite<Long> conflict) {
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addCompare(Transactions.isAt(mark, 0))
+                .addSuccess(Transactions.put(mark, CANCELLED, holder.leaseId()))
+                .addFailure(Transactions.get(mark))
+                .build();
+        return store.transact(txn, holder.leaseId(), attempt -> {}).handle((answer, failure) -> {
+            if (answer == null) {
+                throw unknown(
+                        "a copy of the request may be on its way, and could not be cancelled",
+                        CompletionFailure.causeOf(failure));
+            }
+            if (answer.getSucceeded()) {
+                return conflict;
+            }
+            KeyValue present = answer.getResponses(0).getResponseRange().getKvs(0);
+            return present.getValue().equals(CANCELLED)
+                    ? conflict
+                    : new GuardedWrite.Written<>(present.getModRevision());
+        });
+    }
+
+    /** @param repeated whether an earlier copy may have taken effect, whose mark ended with the lease */
+    private CompletableFuture<GuardedWrite<Long>> superseded(Term term, boolean repeated) {
+        return ElectionQueue.first(store, term.election())
+                // The successor only improves the message: a failure to read it must not replace the outcome.
+                .exceptionally(unread -> Optional.empty())
+                .<GuardedWrite<Long>>thenApply(first -> {
+                    RuntimeException over = over(term, first);
+                    throw repeated
+                            ? unknown("the answer was lost, and the term ended before the request was repeated", over)
+                            : over;
+                })
+                .toCompletableFuture();
+    }
+
+    private OutcomeUnknownException unknown(String why, @Nullable Throwable cause) {
+        return new OutcomeUnknownException(
+                resource, why + "; repeat the write if it was done by once(…), else read first", cause);
+    }
+
+    /** Ends a term that has no key in the store, and returns the refusal. */
+    RuntimeException over(Term term, Optional<Entry> first) {
+        Optional<Entry> leader = first.filter(candidate -> candidate.creation() > term.token());
+        if (leader.isPresent()) {
+            return StaleTokenException.of(resource, term, leader.get().creation());
+        }
+        TermAccess.superseded(term);
+        return new TermEndedException(
+                "write to " + resource + " refused, nothing was written: this store has no key of term " + term.token()
+                        + " in election " + term.election() + ", which is over, or held on another store; stop this"
+                        + " work, and guard keys only in the store that the election is held on",
+                TermEnd.SUPERSEDED);
+    }
+}
