@@ -103,17 +103,16 @@ class ClientCommandsTest {
     @Test
     void jsonIsOneObjectALine() {
         long first = revisionAfter(mandate("put", "json/a", "1"));
-        assertThat(mandate("put", "json/b", "2", "--json").out()).containsExactly("{\"revision\":" + (first + 1) + "}");
+        assertThat(mandate("put", "json/b", "2", "--json").out())
+                .containsExactly("{\"revision\":%1$d,\"revisionString\":\"%1$d\"}".formatted(first + 1));
+        String row = "{\"key\":\"json/%s\",\"value\":\"%d\",\"createRevision\":%3$d,\"modRevision\":%3$d,\"version\":1,"
+                + "\"createRevisionString\":\"%3$d\",\"modRevisionString\":\"%3$d\",\"versionString\":\"1\"}";
         assertThat(mandate("get", "json/", "--prefix", "--json").out())
-                .containsExactly(
-                        "{\"key\":\"json/a\",\"value\":\"1\",\"createRevision\":%d,\"modRevision\":%d,\"version\":1}"
-                                .formatted(first, first),
-                        "{\"key\":\"json/b\",\"value\":\"2\",\"createRevision\":%d,\"modRevision\":%d,\"version\":1}"
-                                .formatted(first + 1, first + 1));
+                .containsExactly(row.formatted("a", 1, first), row.formatted("b", 2, first + 1));
         assertThat(mandate("get", "json/", "--prefix", "--count", "--json").out())
                 .containsExactly("{\"count\":2}");
         assertThat(mandate("del", "json/", "--prefix", "--json").out())
-                .containsExactly("{\"deleted\":2,\"revision\":" + (first + 2) + "}");
+                .containsExactly("{\"deleted\":2,\"revision\":%1$d,\"revisionString\":\"%1$d\"}".formatted(first + 2));
     }
 
     @Test

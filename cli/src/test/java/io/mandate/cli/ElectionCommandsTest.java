@@ -182,8 +182,9 @@ class ElectionCommandsTest {
             assertThat(shown.exitCode()).isZero();
             assertThat(shown.out()).containsExactly("ada token " + leads.term().token());
             assertThat(mandate("leader", "shown", "--json").out())
-                    .containsExactly("{\"election\":\"shown\",\"leader\":\"ada\",\"token\":"
-                            + leads.term().token() + "}");
+                    .containsExactly(
+                            "{\"election\":\"shown\",\"leader\":\"ada\",\"token\":%1$d,\"tokenString\":\"%1$d\"}"
+                                    .formatted(leads.term().token()));
         }
     }
 

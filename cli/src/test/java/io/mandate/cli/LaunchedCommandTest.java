@@ -221,7 +221,9 @@ class LaunchedCommandTest {
                 done
                 """);
         assertThat(outcome.out().replaceAll("\\d+", "N").replace('"', '\'').lines())
-                .containsExactly("{'election':'printed','leading':true,'token':N}", "{'lock':'printed','token':N}");
+                .containsExactly(
+                        "{'election':'printed','leading':true,'token':N,'tokenString':'N'}",
+                        "{'lock':'printed','token':N,'tokenString':'N'}");
     }
 
     @Test

@@ -34,29 +34,31 @@ class OutputFormatsTest {
      */
     private static final String TRANSCRIPT = """
             $ put k v AT
-            {'revision':2}
+            {'revision':2,'revisionString':'2'}
             2
             $ get k AT
-            {'key':'k','value':'v','createRevision':2,'modRevision':2,'version':1}
+            {'key':'k','value':'v','createRevision':2,'modRevision':2,'version':1,'createRevisionString':'2',\
+            'modRevisionString':'2','versionString':'1'}
             k|v|2|2|1|-
             $ get k --count AT
             {'count':1}
             1
             $ cas k a\tb --version 1 AT
-            {'swapped':true,'revision':3}
+            {'swapped':true,'revision':3,'revisionString':'3'}
             true|3|-|-|-|-|-|-
             $ cas k w --absent AT
             {'swapped':false,'revision':3,'present':{'key':'k','value':'a\\tb','createRevision':2,'modRevision':3,\
-            'version':2}}
+            'version':2,'createRevisionString':'2','modRevisionString':'3','versionString':'2'},'revisionString':'3'}
             false|3|k|base64:YQli|2|3|2|-
             $ watch k --rev 2 --events 1 AT
-            {'type':'PUT','kv':{'key':'k','value':'v','createRevision':2,'modRevision':2,'version':1}}
+            {'type':'PUT','kv':{'key':'k','value':'v','createRevision':2,'modRevision':2,'version':1,\
+            'createRevisionString':'2','modRevisionString':'2','versionString':'1'}}
             PUT|k|v|2|2|1|-
             $ copy --from URL --to OTHER --until-level
-            {'revision':3,'copied':1,'leftOut':0}
+            {'revision':3,'copied':1,'leftOut':0,'revisionString':'3'}
             3|1|0
             $ del k AT
-            {'deleted':1,'revision':4}
+            {'deleted':1,'revision':4,'revisionString':'4'}
             1|4
             $ lease grant 600s AT
             {'lease':'*','ttlMillis':600000}
@@ -71,7 +73,8 @@ class OutputFormatsTest {
             {'member':'*','name':'only','role':'voter','peerUrls':'http://*','clientUrls':'http://*'}
             *|only|voter|http://*|http://*
             $ status AT --endpoints 127.0.0.1:1
-            {'endpoint':'*','member':'*','role':'leader','term':*,'revision':4,'applied':*,'dataBytes':*,'errors':''}
+            {'endpoint':'*','member':'*','role':'leader','term':*,'revision':4,'applied':*,'dataBytes':*,'errors':'',\
+            'revisionString':'4'}
             *|-|*|leader|*|4|*|*|
             {'endpoint':'127.0.0.1:1','error':'UNAVAILABLE'}
             127.0.0.1:1|-|-|-|-|-|-|-|UNAVAILABLE
@@ -82,13 +85,14 @@ class OutputFormatsTest {
             {'role':'r'}
             r
             $ auth status AT
-            {'enabled':false,'revision':*}
+            {'enabled':false,'revision':*,'revisionString':'*'}
             false|*
             $ snapshot save DIR/saved AT
             {'saved':'*/saved','bytes':*,'from':'*'}
             */saved|*|*
             $ snapshot status DIR/saved
-            {'taken':'*Z','cluster':'*','group':0,'revision':4,'hash':*,'keys':0,'leases':1,'users':0}
+            {'taken':'*Z','cluster':'*','group':0,'revision':4,'hash':*,'keys':0,'leases':1,'users':0,\
+            'revisionString':'4'}
             *Z|*|0|4|*|0|1|0
             $ snapshot restore DIR/saved --data-dir DIR/new
             {'taken':'*Z','cluster':'*','name':'default','dataDir':'*/new','initialCluster':'default=*',\
@@ -108,15 +112,16 @@ class OutputFormatsTest {
 
     private static final String WITH_CANDIDATES = """
             $ leader e AT
-            {'election':'e','leader':'ada','token':*}
+            {'election':'e','leader':'ada','token':*,'tokenString':'*'}
             e|ada|*
             $ history e AT
-            {'token':*,'candidate':'ada','from':'*Z'}
+            {'token':*,'candidate':'ada','from':'*Z','tokenString':'*'}
             *|ada|*Z|-|-
             $ partitions w --all AT
             {'kind':'member','member':'ada','weight':1,'planned':1,'owned':1,'draining':false,'labels':{'a':'b'}}
             member|ada|-|1|-|1|1|false|{'a':'b'}
-            {'kind':'partition','partition':0,'owner':'ada','plannedOwner':'ada','token':*,'since':'*Z'}
+            {'kind':'partition','partition':0,'owner':'ada','plannedOwner':'ada','token':*,'since':'*Z',\
+            'tokenString':'*'}
             partition|0|ada|ada|*|*Z|-
             {'kind':'workload','workload':'w','partitions':1,'owned':1,'moving':0,'members':1,'paused':false}
             workload|w|1|1|0|1|false

@@ -53,7 +53,7 @@ public final class AuthCommand {
     @Command(name = "status", description = "Print whether authentication is enabled.", mixinStandardHelpOptions = true)
     void status(@Mixin AuthRequests store) {
         AuthStatusResponse status = store.read(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-        store.output.print(
-                List.of(new Fields().with("enabled", status.getEnabled()).with("revision", status.getAuthRevision())));
+        store.output.print(List.of(
+                new Fields().with("enabled", status.getEnabled()).withExact("revision", status.getAuthRevision())));
     }
 }

@@ -108,7 +108,7 @@ public final class CasCommand implements Callable<Integer> {
 
     private void print(TxnResponse answer, List<KeyValue> present) {
         long revision = answer.getHeader().getRevision();
-        Fields result = new Fields().with("swapped", answer.getSucceeded()).with("revision", revision);
+        Fields result = new Fields().with("swapped", answer.getSucceeded()).withExact("revision", revision);
         if (present.isEmpty()) {
             store.output.print(
                     result.absent(KeyRows.COLUMNS),

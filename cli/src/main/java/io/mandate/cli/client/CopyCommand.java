@@ -122,7 +122,7 @@ public final class CopyCommand implements Callable<Integer> {
 
     private boolean level(long revision, CopyWriter writer) {
         output.print(
-                writer.addCounts(new Fields().with("revision", revision)),
+                writer.addCounts(new Fields().withExact("revision", revision)),
                 "level with revision " + revision + " of the source: " + writer.summary());
         return !untilLevel;
     }

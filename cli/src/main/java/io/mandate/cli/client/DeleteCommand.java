@@ -32,7 +32,7 @@ public final class DeleteCommand implements Callable<Integer> {
                             .build());
             long revision = answer.getHeader().getRevision();
             store.output.print(
-                    new Fields().with("deleted", answer.getDeleted()).with("revision", revision),
+                    new Fields().with("deleted", answer.getDeleted()).withExact("revision", revision),
                     "deleted " + answer.getDeleted() + ", revision " + revision);
             return answer.getDeleted() > 0 ? ExitCode.OK : ExitCode.NO;
         }

@@ -18,9 +18,9 @@ final class KeyRows {
         return new Fields()
                 .with("key", kv.getKey())
                 .with("value", kv.getValue())
-                .with("createRevision", kv.getCreateRevision())
-                .with("modRevision", kv.getModRevision())
-                .with("version", kv.getVersion())
+                .withExact("createRevision", kv.getCreateRevision())
+                .withExact("modRevision", kv.getModRevision())
+                .withExact("version", kv.getVersion())
                 .with("lease", kv.getLease() == 0 ? null : Long.toHexString(kv.getLease()));
     }
 

@@ -45,7 +45,7 @@ public final class PutCommand implements Callable<Integer> {
                             .setLease(leaseId)
                             .build());
             long revision = answer.getHeader().getRevision();
-            store.output.print(new Fields().with("revision", revision), "revision " + revision);
+            store.output.print(new Fields().withExact("revision", revision), "revision " + revision);
             return ExitCode.OK;
         }
     }

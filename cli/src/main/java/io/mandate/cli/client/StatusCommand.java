@@ -179,7 +179,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .with("member", Long.toHexString(status.getHeader().getMemberId()))
                 .with("role", role(status))
                 .with("term", status.getRaftTerm())
-                .with("revision", status.getHeader().getRevision())
+                .withExact("revision", status.getHeader().getRevision())
                 .with("applied", status.getRaftAppliedIndex())
                 .with("dataBytes", status.getDbSize())
                 .with("errors", String.join("; ", status.getErrorsList()));

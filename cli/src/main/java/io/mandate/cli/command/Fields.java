@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ public final class Fields {
     private static final String ABSENT = "-";
 
     private final JsonObject json = new JsonObject();
+    private final JsonObject exactForms = new JsonObject();
     private final List<String> cells = new ArrayList<>();
 
     /** Adds a text. */
@@ -33,6 +35,17 @@ public final class Fields {
     /** Adds a number. */
     public Fields with(String name, @Nullable Number value) {
         return value == null ? absent(1) : add(name, new JsonPrimitive(value), value.toString());
+    }
+
+    /**
+     * Adds a token, a revision or a version. These can exceed 2^53, beyond which jq 1.6 and JavaScript round numbers.
+     * So JSON also has the digits as a string, after the other fields, under the name followed by {@code String}.
+     */
+    public Fields withExact(String name, @Nullable Long value) {
+        if (value != null) {
+            exactForms.addProperty(name + "String", value.toString());
+        }
+        return with(name, value);
     }
 
     /** Adds a truth value. */
@@ -49,7 +62,7 @@ public final class Fields {
 
     /** Adds an object, whose fields are columns each. */
     public Fields with(String name, Fields inner) {
-        json.add(name, inner.json);
+        json.add(name, inner.json());
         cells.addAll(inner.cells);
         return this;
     }
@@ -106,7 +119,14 @@ public final class Fields {
     }
 
     JsonObject json() {
-        return json;
+        JsonObject whole = json.deepCopy();
+        exactForms.asMap().forEach(whole::add);
+        return whole;
+    }
+
+    /** Without the exact forms, which are no columns. */
+    Set<String> names() {
+        return json.keySet();
     }
 
     List<String> cells() {

@@ -64,7 +64,7 @@ public final class Output {
     /** Prints results that have the same plain fields; for people under the fields' names. */
     public void print(List<Fields> results) {
         if (!results.isEmpty()) {
-            List<String> headings = results.get(0).json().keySet().stream()
+            List<String> headings = results.get(0).names().stream()
                     .map(name -> name.toUpperCase(Locale.ROOT))
                     .toList();
             print(

@@ -42,7 +42,8 @@ public final class ElectCommand implements Callable<Integer> {
                 try (Leadership leadership = led.get()) {
                     Term term = leadership.term();
                     output.print(
-                            fields(true).with("token", term.token()), "leading " + name + " token " + term.token());
+                            fields(true).withExact("token", term.token()),
+                            "leading " + name + " token " + term.token());
                     CompletableFuture.anyOf(term.ended(), term.resignRequested())
                             .get();
                 }

@@ -82,7 +82,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
     private static Fields fields(TermRecord term) {
         return new Fields()
-                .with("token", term.token())
+                .withExact("token", term.token())
                 .with("candidate", term.candidate())
                 .with("from", term.from().toString())
                 .with("to", term.to().map(Instant::toString).orElse(null))

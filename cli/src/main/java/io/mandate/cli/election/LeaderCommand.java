@@ -79,7 +79,7 @@ public final class LeaderCommand implements Callable<Integer> {
                 new Fields()
                         .with("election", name)
                         .with("leader", leader.map(Leader::candidate).orElse(null))
-                        .with("token", leader.map(Leader::token).orElse(null)),
+                        .withExact("token", leader.map(Leader::token).orElse(null)),
                 leader.map(leads -> Fields.printable(leads.candidate()) + " token " + leads.token())
                         .orElse("nobody"));
     }

@@ -104,7 +104,7 @@ public final class LockCommand implements Callable<Integer> {
 
     private int hold(Term term) throws Exception {
         output.print(
-                new Fields().with("lock", name).with("token", term.token()),
+                new Fields().with("lock", name).withExact("token", term.token()),
                 "locked " + name + " token " + term.token());
         CompletableFuture.anyOf(term.ended(), term.resignRequested()).get();
         if (term.resignRequested().isDone()) {

@@ -61,7 +61,7 @@ final class WorkloadFields {
                 .with("partition", partition.partition())
                 .with("owner", partition.owner().orElse(null))
                 .with("plannedOwner", partition.planned().orElse(null))
-                .with("token", partition.token() == 0 ? null : Long.valueOf(partition.token()))
+                .withExact("token", partition.token() == 0 ? null : Long.valueOf(partition.token()))
                 .with("since", partition.since().map(Instant::toString).orElse(null))
                 .with("pinned", partition.pinned().orElse(null));
     }

@@ -51,7 +51,7 @@ public final class SnapshotCommand {
                 .with("taken", backup.taken().toString())
                 .with("cluster", Long.toHexString(backup.clusterId()))
                 .with("group", group)
-                .with("revision", keyspace.revision())
+                .withExact("revision", keyspace.revision())
                 .with("hash", Integer.toUnsignedLong(((HashKv.Hashed) keyspace.hashKv(0)).hash()))
                 .with("keys", ((Outcome.Ranged) keyspace.range(TxnOperation.Range.latest(KeyRange.ALL))).count())
                 .with("leases", keyspace.leases().size())

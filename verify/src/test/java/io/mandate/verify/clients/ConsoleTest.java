@@ -132,6 +132,26 @@ class ConsoleTest {
     }
 
     @Test
+    void ordersTermsWhoseTokensADoubleCannotTellApart() throws Exception {
+        try (ProcessCluster cluster =
+                ProcessCluster.of(TestedServer.mandate(), 1, directory).start()) {
+            browser.driver.get(cluster.node(0).clientUrl() + "/console");
+            String history = "130000000000000001\tada\t2026-01-01T00:00:00Z\t-\t-\n"
+                    + "130000000000000002\tbob\t2026-01-02T00:00:00Z\t-\t-";
+
+            Object rows = browser.driver.executeAsyncScript("""
+                    const [history, done] = arguments;
+                    import('/console/history.js').then(({ showElection }) => {
+                      showElection({ name: 'billing', history });
+                      done(document.querySelector('#term-rows').textContent);
+                    });
+                    """, history);
+
+            assertThat(rows).asString().containsSubsequence("130000000000000002", "130000000000000001");
+        }
+    }
+
+    @Test
     void showsPartitionsAsTheyMove() throws Exception {
         showsPartitions(300);
     }

@@ -157,7 +157,9 @@ class AutoConfigurationTest {
         MandateEndpoint endpoint = follower.getBean(MandateEndpoint.class);
         assertThat(health(leader)).startsWith("UP").contains("shop=LEADING");
         assertThat(health(follower)).startsWith("UP");
-        assertThat(endpoint.elections().toString()).contains("leader=one", "token=");
+        assertThat(endpoint.elections().toString())
+                .contains("leader=one")
+                .containsPattern("token=(\\d+), tokenString=\\1\\b");
         assertThatThrownBy(() -> endpoint.resign("shoe")).hasMessageContaining("[shop]");
 
         leader.getBean(MandateEndpoint.class).resign("shop");

@@ -8,8 +8,9 @@ const time = (millis) => new Date(millis).toLocaleString();
 function termsOf({ history = '', token: present }) {
   let nextBegan = Date.now();
   return history.split('\n').map((line) => line.split('\t'))
-    .filter((fields) => fields.length >= 5 && Date.parse(fields[2]))
-    .sort(([one], [other]) => other - one)
+    .filter((fields) => fields.length >= 5 && /^\d+$/.test(fields[0]) && Date.parse(fields[2]))
+    // As numbers, successive tokens above 2^53 would be equal.
+    .sort(([one], [other]) => Number(BigInt(other) - BigInt(one)))
     .map(([token, leader, began, ended, why]) => {
       const from = Date.parse(began);
       const to = Math.max(from, Date.parse(ended) || nextBegan);

@@ -54,6 +54,8 @@ public final class MandateEndpoint {
                         .thenAccept(first -> first.ifPresent(leader -> {
                             report.put("leader", leader.candidate());
                             report.put("token", leader.token());
+                            // JavaScript and jq 1.6 round numbers above 2^53, as the tokens of Kubernetes are.
+                            report.put("tokenString", Long.toString(leader.token()));
                         })),
                 report);
         return report;
