@@ -60,6 +60,10 @@ final class AuditSubject {
             if (field.getType() == FieldDescriptor.Type.MESSAGE || FIELDS.contains(field.getName())) {
                 object.add(field.getName(), element(field, value));
             }
+            if (field.getName().equals("revision")) {
+                // JavaScript and jq 1.6 round numbers above 2^53.
+                object.addProperty("revisionString", value.toString());
+            }
         });
         return object;
     }
