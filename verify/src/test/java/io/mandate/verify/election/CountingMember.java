@@ -12,7 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** A process that is a member of a workload, and prints {@code owns N} whenever the number of its valid terms changes. */
+/**
+ * A process that is a member of a workload, and prints {@code owns N} whenever the number of its valid terms changes.
+ */
 final class CountingMember {
     static final String OWNS = "owns ";
 

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,7 +126,8 @@ class StarvedRecoveryTest {
         String log = member.log();
         int end = log.lastIndexOf('\n');
         int last = log.lastIndexOf("\n" + CountingMember.OWNS, end - 1);
-        return last < 0 ? 0 : Long.parseLong(log.substring(last + 1 + CountingMember.OWNS.length(), log.indexOf('\n', last + 1)));
+        return last < 0
+                ? 0
+                : Long.parseLong(log.substring(last + 1 + CountingMember.OWNS.length(), log.indexOf('\n', last + 1)));
     }
-
 }

@@ -5,6 +5,8 @@ import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.CompletionFailure;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,9 +18,16 @@ import org.slf4j.LoggerFactory;
 final class StoreOutages {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
 
+    private enum Kind {
+        NO_ANSWER,
+        CLOSED,
+        ADAPTER
+    }
+
     private final LeaseStore store;
     private final Scheduler clocks;
     private final long calmNanos;
+    private final Set<Kind> logged = EnumSet.noneOf(Kind.class);
     /** When the last request of the present outage failed; null if there is no outage. */
     private @Nullable Moment failed;
 
@@ -40,6 +49,7 @@ final class StoreOutages {
         lastFailure = "";
         if (failed != null && clocks.now().nanosSince(failed) >= calmNanos) {
             failed = null;
+            logged.clear();
             LOG.info("store-answers-again store=\"{}\"", store.guarantees().store());
         }
     }
@@ -47,18 +57,16 @@ final class StoreOutages {
     void failed(Throwable failure) {
         Throwable cause = CompletionFailure.causeOf(failure);
         lastFailure = String.valueOf(cause.getMessage());
-        boolean begins = failed == null;
         failed = clocks.now();
-        if (!begins) {
+        Kind kind = store.isClosed() ? Kind.CLOSED : cause instanceof StoreException ? Kind.NO_ANSWER : Kind.ADAPTER;
+        if (!logged.add(kind)) {
             return;
         }
         String name = store.guarantees().store();
-        if (store.isClosed()) {
-            LOG.warn("store-closed store=\"{}\" remedy=\"close elections before their store\"", name);
-        } else if (cause instanceof StoreException) {
-            LOG.warn("store-does-not-answer store=\"{}\" cause=\"{}\"", name, lastFailure);
-        } else {
-            LOG.error("store-adapter-failed store=\"{}\"", name, cause);
+        switch (kind) {
+            case CLOSED -> LOG.warn("store-closed store=\"{}\" remedy=\"close elections before their store\"", name);
+            case NO_ANSWER -> LOG.warn("store-does-not-answer store=\"{}\" cause=\"{}\"", name, lastFailure);
+            case ADAPTER -> LOG.error("store-adapter-failed store=\"{}\"", name, cause);
         }
     }
 }

@@ -70,7 +70,7 @@ public final class SendWindow {
         double fitting = (double) sent.underWay * targetNanos / nanos + 1;
         int grown = Math.max(limits.idleMax, Math.min(size + sent.requests, 2 * Math.max(underWay, sent.underWay)));
         // One late answer halves it at most: a single request can be late for reasons of its own.
-        size = (int) Math.min(Math.min(limits.max, grown), Math.max(fitting, size / 2));
+        size = (int) Math.min(Math.min(limits.max, grown), Math.max(fitting, size / 2.0));
         underWay -= sent.requests;
         failuresInARow = 0;
         lastAnswer = now;
