@@ -11,6 +11,9 @@ interface Connections extends AutoCloseable {
 
     void giveBack(Connection connection) throws SQLException;
 
+    /** In the place of {@link #giveBack}, for a connection that is broken or leads to the wrong server. */
+    void discard(Connection connection) throws SQLException;
+
     @Override
     void close();
 
@@ -29,6 +32,20 @@ interface Connections extends AutoCloseable {
             @Override
             public void giveBack(Connection connection) throws SQLException {
                 connection.close();
+            }
+
+            /**
+             * An abort is all that JDBC has to make a pool drop a connection. HikariCP would lend it out once more
+             * unless it has seen a statement fail on it.
+             */
+            @Override
+            public void discard(Connection connection) throws SQLException {
+                try (connection) {
+                    connection.abort(Runnable::run);
+                    Queries.execute(connection, "SELECT 1");
+                } catch (SQLException expected) {
+                    // The pool knows now.
+                }
             }
 
             @Override

@@ -5,44 +5,26 @@ import io.mandate.election.store.StoreException;
 /** The databases that a store knows, for the definition of its table in a migration. */
 public enum Dialect {
     /** PostgreSQL from 10 on, and databases that speak its protocol, such as CockroachDB. */
-    POSTGRESQL(
-            "VARCHAR",
-            "BYTEA",
-            // Without the change of synchronous_commit, a crash could lose commits within one timeline.
-            """
-            CASE WHEN pg_is_in_recovery() THEN 'standby'
-            WHEN set_config('synchronous_commit',
-            coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local'), true) <> 'off'
-            THEN substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)
-            || (SELECT system_identifier FROM pg_control_system()) END""",
-            "CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE '' END"),
+    POSTGRESQL("VARCHAR", "BYTEA"),
 
     /** MySQL and MariaDB. */
-    MYSQL(
-            "VARCHAR",
-            "MEDIUMBLOB",
-            "",
-            "CASE WHEN concat(@@global.read_only) IN ('0', 'OFF') THEN '' ELSE 'standby' END"),
+    MYSQL("VARCHAR", "MEDIUMBLOB"),
 
     /** H2. */
-    H2("VARCHAR", "VARBINARY(" + JdbcRecords.RECORD_BYTES_MAX + ")", "", ""),
+    H2("VARCHAR", "VARBINARY(" + JdbcRecords.RECORD_BYTES_MAX + ")"),
 
     /** SQL Server. Drivers send texts as NVARCHAR, and would scan an index of another type. */
-    SQL_SERVER("NVARCHAR", "VARBINARY(MAX)", "", ""),
+    SQL_SERVER("NVARCHAR", "VARBINARY(MAX)"),
 
     /** Oracle. */
-    ORACLE("VARCHAR", "BLOB", "", "");
+    ORACLE("VARCHAR", "BLOB");
 
     private final String textType;
     private final String bytesType;
-    private final String timeline;
-    private final String role;
 
-    Dialect(String textType, String bytesType, String timeline, String role) {
+    Dialect(String textType, String bytesType) {
         this.textType = textType;
         this.bytesType = bytesType;
-        this.timeline = timeline;
-        this.role = role;
     }
 
     /** The dialect of a database by its name in the metadata of a connection. */
@@ -75,15 +57,14 @@ public enum Dialect {
     }
 
     /**
-     * An expression of SQL for the timeline of a server, or {@link RecordVersion#STANDBY}; empty if the database has no
-     * timelines.
+     * An expression of SQL that is empty or {@link RecordVersion#STANDBY}, for a server without timelines. Empty if
+     * only {@link Safeguards} ask for the role.
      */
-    String timeline() {
-        return timeline;
-    }
-
-    /** As {@link #timeline}, for servers without it: empty or {@link RecordVersion#STANDBY}. */
     String role() {
-        return role;
+        return switch (this) {
+            case POSTGRESQL -> "CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE '' END";
+            case MYSQL -> "CASE WHEN concat(@@global.read_only) IN ('0', 'OFF') THEN '' ELSE 'standby' END";
+            case H2, SQL_SERVER, ORACLE -> "";
+        };
     }
 }

@@ -2,76 +2,122 @@ package io.mandate.store.jdbc;
 
 import io.mandate.election.store.StoreException;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out what kind of database it is, and whether it numbers its failovers. */
+/** Finds out what kind of database it is, and holds what it finds against the declared replication. Thread-safe. */
 final class Discovery {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
-    private Discovery() {}
+    /** How to use a database. */
+    record Found(RecordSql sql, Safeguards safeguards) {}
 
-    /**
-     * The statements for the database of a connection.
-     *
-     * @throws StoreException if it is none for elections, or is a standby now
-     */
-    static RecordSql of(Connection connection, JdbcOptions options) throws SQLException {
+    private final JdbcOptions options;
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+    Discovery(JdbcOptions options) {
+        this.options = options;
+    }
+
+    String table() {
+        return options.table();
+    }
+
+    boolean isDeclaredSynchronous() {
+        return options.replication() == Replication.SYNCHRONOUS;
+    }
+
+    /** Fails if the database of the connection is none for elections. */
+    Found of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
         Dialect dialect = Dialect.of(product);
-        if (hasTimeline(connection, dialect, options)) {
-            return new RecordSql(dialect, options.table(), dialect.timeline());
+        if (dialect == Dialect.POSTGRESQL) {
+            return PostgresSafeguards.discover(connection, this);
         }
-        requireNoLoss(dialect, product, options);
-        return new RecordSql(dialect, options.table(), dialect.role());
+        requireNoLoss(dialect, product);
+        Safeguards safeguards = switch (dialect) {
+            case MYSQL -> new MySqlSafeguards(this);
+            case SQL_SERVER -> this::beginOnSqlServer;
+            case ORACLE -> this::beginOnOracle;
+            case H2, POSTGRESQL -> any -> Safeguards.Session.PLAIN;
+        };
+        return new Found(new RecordSql(dialect, table(), dialect.role()), safeguards);
     }
 
-    private static boolean hasTimeline(Connection connection, Dialect dialect, JdbcOptions options)
-            throws SQLException {
-        if (dialect.timeline().isEmpty()) {
-            return false;
+    /** A readable secondary refuses writes by itself, but answers reads with what it has. */
+    private Safeguards.Session beginOnSqlServer(Connection connection) throws SQLException {
+        String state = Queries.text(
+                connection,
+                "SELECT CONCAT(CAST(DATABASEPROPERTYEX(DB_NAME(), 'Updateability') AS NVARCHAR(20)), ' ',"
+                        + " (SELECT delayed_durability FROM sys.databases WHERE name = DB_NAME()))");
+        if (state.startsWith("READ_ONLY")) {
+            throw UnsuitableServerException.standby(table(), " (Updateability is READ_ONLY)");
         }
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT " + dialect.timeline())) {
-            row.next();
-            requirePrimary(options.table(), row.getString(1));
-            return true;
-        } catch (SQLException failure) {
-            if (SqlFailures.isMissingFunction(failure)) {
-                return false;
-            }
-            throw failure;
+        if (state.endsWith(" 2")) {
+            losesCommits("DELAYED_DURABILITY is FORCED", "set it to ALLOWED or DISABLED");
         }
+        return Safeguards.Session.PLAIN;
     }
 
-    /**
-     * Returns the timeline that a server has answered; empty for none, which is null in Oracle.
-     *
-     * @throws StoreException if the server is a standby
-     */
-    static String requirePrimary(String table, @Nullable String timeline) {
+    /** A standby of Active Data Guard answers reads, and a snapshot standby even takes writes, to discard them. */
+    private Safeguards.Session beginOnOracle(Connection connection) throws SQLException {
+        String role = Queries.text(connection, "SELECT SYS_CONTEXT('USERENV', 'DATABASE_ROLE') FROM dual");
+        if (!role.equals("PRIMARY")) {
+            throw UnsuitableServerException.standby(table(), " (DATABASE_ROLE is " + role + ")");
+        }
+        return Safeguards.Session.PLAIN;
+    }
+
+    /** Returns the timeline that a server has answered; empty for none, which is null in Oracle. */
+    static String requirePrimary(String table, @Nullable String timeline) throws UnsuitableServerException {
         if (RecordVersion.STANDBY.equals(timeline)) {
-            throw new StoreException("the server with table " + table + " is a standby, or read-only: connect to the"
-                    + " primary; the next request asks again, since a failover may make this one the primary");
+            throw UnsuitableServerException.standby(table, "");
         }
         return timeline == null ? "" : timeline;
     }
 
-    private static void requireNoLoss(Dialect dialect, String product, JdbcOptions options) {
+    /** For a database without timelines. */
+    void requireNoLoss(Dialect dialect, String product) {
         if (options.replication() == Replication.ASYNCHRONOUS) {
             throw new StoreException("a failover that loses commits is not noticed on " + product + ": a later leader"
                     + " could get the fencing token of an earlier one. Replicate synchronously, or use PostgreSQL");
         }
-        if (options.replication() == Replication.UNDECLARED && dialect != Dialect.H2) {
+        if (options.replication() == Replication.UNDECLARED && dialect != Dialect.H2 && warned.add(product)) {
             LOG.warn(
                     "replication-undeclared table={} database=\"{}\" remedy=\"if no failover loses commits, declare"
                             + " Replication.SYNCHRONOUS; otherwise fencing tokens may repeat\"",
-                    options.table(),
+                    table(),
                     product);
         }
+    }
+
+    /** A setting by which a crash loses commits: refused if it contradicts the declaration, and otherwise logged. */
+    void losesCommits(String setting, String remedy) {
+        if (isDeclaredSynchronous()) {
+            throw new StoreException("Replication.SYNCHRONOUS is declared for table " + table() + ", but " + setting
+                    + ", so a crash loses commits and fencing tokens could repeat: " + remedy);
+        }
+        mayLoseCommits(setting, remedy);
+    }
+
+    /** Logs once what is unsafe or not depending on facts that the server does not have. */
+    void mayLoseCommits(String cause, String remedy) {
+        if (warned.add(cause)) {
+            LOG.warn(
+                    "commits-may-be-lost table={} cause=\"{}\" consequence=\"fencing tokens may repeat\" remedy=\"{}\"",
+                    table(),
+                    cause,
+                    remedy);
+        }
+    }
+
+    /** The refusal of a table that does not keep its rows. */
+    StoreException volatileTable(String kind, String remedy) {
+        return new StoreException("table " + table() + " is " + kind + ", so a crash or a failover can lose its rows"
+                + " and fencing tokens could repeat: run " + remedy);
     }
 }

@@ -1,56 +1,174 @@
 package io.mandate.store.jdbc;
 
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.Properties;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Connections of the driver for a URL, which are kept until this is closed. Thread-safe. */
+/** Connections of the store's own, which it keeps while they work, and for some minutes at most. Thread-safe. */
 final class DriverConnections implements Connections {
+    private static final Logger LOG = LoggerFactory.getLogger(DriverConnections.class);
     private static final int TEST_SECONDS = 1;
 
-    private final String url;
-    private final Properties login;
-    /** As many as were used at a time. */
-    private final ConcurrentLinkedDeque<Connection> idle = new ConcurrentLinkedDeque<>();
+    /** A connection that has just worked is not worth the round trip of a test. */
+    private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    /** An address can move to another server while the former one goes on answering. */
+    static final long AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
+
+    private static final long REPLACEMENT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long CLOSE_MILLIS_MAX = 1_000;
+
+    /** Compared by identity. */
+    private static final class Idle {
+        private final Connection connection;
+        private final long loginNanos;
+        private final long sinceNanos;
+
+        Idle(Connection connection, long loginNanos, long sinceNanos) {
+            this.connection = connection;
+            this.loginNanos = loginNanos;
+            this.sinceNanos = sinceNanos;
+        }
+    }
+
+    private final Login login;
+    private final LongSupplier clock;
+    /** The one that was used last is the first. */
+    private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
+
+    private final Map<Connection, Long> loginNanosOfTaken = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final AtomicBoolean replacing = new AtomicBoolean();
+    private volatile long nextReplacementNanos;
+    /** Connections that had logged in by then have been replaced. */
+    private volatile long retiredUntilNanos;
 
     private volatile boolean closed;
 
-    /** @param login user and password, if the URL has none */
-    DriverConnections(String url, Properties login) {
-        this.url = url;
+    DriverConnections(Login login) {
+        this(login, System::nanoTime);
+    }
+
+    /** @param clock as {@link System#nanoTime} */
+    DriverConnections(Login login, LongSupplier clock) {
         this.login = login;
+        this.clock = clock;
+        this.nextReplacementNanos = clock.getAsLong();
+        this.retiredUntilNanos = clock.getAsLong() - AGE_NANOS_MAX;
     }
 
     @Override
     public Connection take() throws SQLException {
-        for (Connection kept = idle.poll(); kept != null; kept = idle.poll()) {
-            if (kept.isValid(TEST_SECONDS)) {
-                return kept;
-            }
-            kept.close();
+        Idle kept = idle.poll();
+        long now = clock.getAsLong();
+        if (kept == null) {
+            return taken(login.open(), now);
         }
-        return DriverManager.getConnection(url, login);
+        if (!(now - kept.sinceNanos < TRUSTED_NANOS ? !kept.connection.isClosed() : works(kept.connection))) {
+            discard(kept.connection);
+            return taken(login.open(), now);
+        }
+        if (now - kept.loginNanos >= AGE_NANOS_MAX && now - nextReplacementNanos >= 0 && !replacing.getAndSet(true)) {
+            nextReplacementNanos = now + REPLACEMENT_PAUSE_NANOS;
+            Daemons.start(() -> replaceOld(now), "mandate-jdbc-login");
+        }
+        return taken(kept.connection, kept.loginNanos);
+    }
+
+    /** The old ones serve until then: a login that is slow or refused must not cost a renewal. */
+    private void replaceOld(long now) {
+        try {
+            Connection fresh = taken(login.open(), now);
+            retiredUntilNanos = now - AGE_NANOS_MAX;
+            giveBack(fresh);
+        } catch (SQLException | RuntimeException refused) {
+            LOG.debug("connection-not-replaced cause=\"{}\"", refused.getMessage());
+        } finally {
+            replacing.set(false);
+        }
+    }
+
+    private static boolean works(Connection connection) {
+        try {
+            return connection.isValid(TEST_SECONDS);
+        } catch (SQLException broken) {
+            return false;
+        }
+    }
+
+    private Connection taken(Connection connection, long loginNanos) {
+        loginNanosOfTaken.put(connection, loginNanos);
+        return connection;
+    }
+
+    /** Whether a connection was taken here, and is not back. */
+    boolean hasLent(Connection connection) {
+        return loginNanosOfTaken.containsKey(connection);
     }
 
     @Override
-    public void giveBack(Connection connection) throws SQLException {
-        idle.push(connection);
-        if (closed) {
-            close();
+    public void giveBack(Connection connection) {
+        long now = clock.getAsLong();
+        Long loginNanos = loginNanosOfTaken.remove(connection);
+        idle.push(new Idle(connection, loginNanos == null ? now : loginNanos, now));
+        for (Idle kept : idle) {
+            boolean unwanted =
+                    closed || kept.loginNanos - retiredUntilNanos <= 0 || now - kept.sinceNanos >= IDLE_NANOS_MAX;
+            if (unwanted && idle.remove(kept)) {
+                closeQuietly(kept.connection);
+            }
         }
     }
 
+    /** The idle ones go too: they lead to the same server, and each would cost a request to find that out. */
+    @Override
+    public void discard(Connection connection) {
+        loginNanosOfTaken.remove(connection);
+        List<Connection> others = drain();
+        closeQuietly(connection);
+        others.forEach(DriverConnections::closeQuietly);
+    }
+
+    private List<Connection> drain() {
+        List<Connection> drained = new ArrayList<>();
+        for (Idle kept = idle.poll(); kept != null; kept = idle.poll()) {
+            drained.add(kept.connection);
+        }
+        return drained;
+    }
+
+    /** On another thread, since a driver may wait for a server that is silent. */
     @Override
     public void close() {
         closed = true;
-        for (Connection kept = idle.poll(); kept != null; kept = idle.poll()) {
-            try {
-                kept.close();
-            } catch (SQLException broken) {
-                // It is closed then.
-            }
+        List<Connection> kept = drain();
+        if (kept.isEmpty()) {
+            return;
+        }
+        Thread closing = Daemons.start(() -> kept.forEach(DriverConnections::closeQuietly), "mandate-jdbc-close");
+        try {
+            closing.join(CLOSE_MILLIS_MAX);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    static void closeQuietly(Connection connection) {
+        try {
+            connection.close();
+        } catch (SQLException | RuntimeException broken) {
+            // It is closed then.
         }
     }
 }

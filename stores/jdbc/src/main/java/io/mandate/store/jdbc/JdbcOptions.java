@@ -1,6 +1,8 @@
 package io.mandate.store.jdbc;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,18 @@ public record JdbcOptions(
         }
     }
 
+    /** The parts of a table's name, without their quotes. */
+    static List<String> partsOf(String table) {
+        return Pattern.compile(NAME)
+                .matcher(table)
+                .results()
+                .map(MatchResult::group)
+                .map(part -> part.startsWith("\"")
+                        ? part.substring(1, part.length() - 1).replace("\"\"", "\"")
+                        : part)
+                .toList();
+    }
+
     /** With another table. */
     public JdbcOptions table(String name) {
         return new JdbcOptions(name, replication, timeout, notifications);
@@ -64,8 +78,8 @@ public record JdbcOptions(
      * On PostgreSQL: hears of changes at once, by {@code LISTEN}, and not only by polling; so a successor leads within
      * milliseconds after a leader has resigned. All processes of an election should have this option.
      *
-     * @param direct one connection of it is kept for as long as the store is open; it must not lead through PgBouncer
-     *     in transaction mode, which loses notifications. The pool of the application will do if it can spare one
+     * @param direct one connection of it, or {@linkplain JdbcStore#on(DataSource, JdbcOptions) like its own}, is kept
+     *     while the store is open; it must not lead through PgBouncer in transaction mode, which loses notifications
      */
     public JdbcOptions notifications(DataSource direct) {
         return new JdbcOptions(table, replication, timeout, direct);

@@ -3,8 +3,6 @@ package io.mandate.store.jdbc;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,13 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class JdbcRecords implements CasStore {
     static final int RECORD_BYTES_MAX = 250_000;
 
-    private final JdbcOptions options;
     private final CasGuarantees guarantees;
     private final Connections connections;
     private final Requests requests;
     private final @Nullable Notifications notifications;
     private final RecordWatches watches = new RecordWatches();
-    private volatile @Nullable RecordTable table;
+    private final CheckedTable table;
     private volatile String timeline = "";
 
     /**
@@ -31,7 +28,7 @@ final class JdbcRecords implements CasStore {
      */
     JdbcRecords(Connections connections, @Nullable Connections listening, JdbcOptions options) {
         this.connections = connections;
-        this.options = options;
+        this.table = new CheckedTable(options, listening != null, System::nanoTime);
         // A database whose failovers could lose commits unnoticed is refused when it is known: by each request.
         this.guarantees =
                 CasGuarantees.of("database table " + options.table(), true).withRecordBytesMax(RECORD_BYTES_MAX);
@@ -52,11 +49,10 @@ final class JdbcRecords implements CasStore {
 
     @Override
     public CompletableFuture<List<VersionedRecord>> readAll(List<String> names) {
-        return requests.ask(connection -> table(connection).read(connection, names))
-                .thenApply(found -> {
-                    noteTimeline(RecordVersion.parse(found.get(0).version()).timeline());
-                    return found;
-                });
+        return ask(names.get(0), connection -> table.read(connection, names)).thenApply(found -> {
+            noteTimeline(RecordVersion.parse(found.get(0).version()).timeline());
+            return found;
+        });
     }
 
     /** A failover may have lost the key of a leader, which nobody would look at otherwise. */
@@ -70,17 +66,16 @@ final class JdbcRecords implements CasStore {
     @Override
     public CompletableFuture<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary) {
-        return requests.ask(connection -> table(connection).write(connection, name, expectedVersion, content, summary));
+        return ask(name, connection -> table.write(connection, name, expectedVersion, content, summary))
+                .exceptionallyCompose(failure ->
+                        // It is known that nothing was written, and the read that follows a refusal says why.
+                        UnsuitableServerException.hasPreventedWrite(failure)
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : CompletableFuture.failedFuture(failure));
     }
 
-    /** Requests that come together may all find out. */
-    private RecordTable table(Connection connection) throws SQLException {
-        RecordTable known = table;
-        if (known == null) {
-            known = new RecordTable(Discovery.of(connection, options), options.timeout(), notifications != null);
-            table = known;
-        }
-        return known;
+    private <A> CompletableFuture<A> ask(String name, Requests.Request<A> request) {
+        return CasStore.isLease(name) ? requests.askForLease(request) : requests.ask(request);
     }
 
     @Override

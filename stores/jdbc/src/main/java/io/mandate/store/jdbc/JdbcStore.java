@@ -2,6 +2,8 @@ package io.mandate.store.jdbc;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.EmulatedLeases;
+import java.util.Properties;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -16,8 +18,8 @@ import javax.sql.DataSource;
  * definition for migrations. All processes must use the same table: write its schema too if connections of the data
  * source do not always have the same one. Nobody else may write to it, and its rows must not be deleted.
  *
- * <p>A store uses 4 connections at most, for one statement at a time, and gives them back as they were. Its threads are
- * its own, so it never uses the connection of a caller's transaction.
+ * <p>A store uses 4 connections at a time, not counting those that hang. Its threads are its own, so it never uses the
+ * connection of a caller's transaction.
  */
 public final class JdbcStore {
     private JdbcStore() {}
@@ -30,10 +32,15 @@ public final class JdbcStore {
     /**
      * A store on a data source, which should be a pool. Does not connect: the first request does.
      *
+     * <p>An application that uses all its connections must not keep the store from renewing its lease. So if the pool
+     * is HikariCP, Tomcat's or DBCP 2, the store logs in as the pool does and keeps those connections for itself. From
+     * any other data source it {@linkplain #borrowing borrows}, and logs a warning if that may be a pool.
+     *
      * @param dataSource stays open when the store is closed
      */
     public static LeaseStore on(DataSource dataSource, JdbcOptions options) {
-        return new EmulatedLeases(records(dataSource, options));
+        ConnectionsBesidePool.warnIfImpossible(dataSource);
+        return new EmulatedLeases(records(dataSource, options, ConnectionsBesidePool::ifPossible));
     }
 
     /**
@@ -43,11 +50,39 @@ public final class JdbcStore {
      * @throws IllegalArgumentException if no driver accepts the URL
      */
     public static LeaseStore open(String url, JdbcOptions options) {
-        return new JdbcStoreProvider().open(url, options);
+        return open(url, new Properties(), options);
+    }
+
+    /**
+     * As {@link #open(String, JdbcOptions)}.
+     *
+     * @param properties for the driver, such as {@code user} and {@code password}; they go before the environment
+     * @since 0.2
+     */
+    public static LeaseStore open(String url, Properties properties, JdbcOptions options) {
+        return new JdbcStoreProvider().open(url, properties, options);
+    }
+
+    /**
+     * A store that has no connections of its own. It takes one from the data source for each request, and gives it back
+     * as it was. Its terms end if the data source has none to spare for a TTL, so this suits a pool that nobody else
+     * uses.
+     *
+     * @param dataSource stays open when the store is closed
+     * @since 0.2
+     */
+    public static LeaseStore borrowing(DataSource dataSource, JdbcOptions options) {
+        return new EmulatedLeases(records(dataSource, options));
     }
 
     static JdbcRecords records(DataSource dataSource, JdbcOptions options) {
+        return records(dataSource, options, Connections::of);
+    }
+
+    private static JdbcRecords records(
+            DataSource dataSource, JdbcOptions options, Function<DataSource, Connections> connections) {
         DataSource direct = options.notifications();
-        return new JdbcRecords(Connections.of(dataSource), direct == null ? null : Connections.of(direct), options);
+        return new JdbcRecords(
+                connections.apply(dataSource), direct == null ? null : connections.apply(direct), options);
     }
 }

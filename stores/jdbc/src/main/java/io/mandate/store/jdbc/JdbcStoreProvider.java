@@ -31,10 +31,10 @@ public final class JdbcStoreProvider implements StoreProvider {
     /** Does not connect: the first request does. The store closes its connections. */
     @Override
     public LeaseStore open(String address, Duration timeout) {
-        return open(address, JdbcOptions.DEFAULT.timeout(timeout));
+        return open(address, new Properties(), JdbcOptions.DEFAULT.timeout(timeout));
     }
 
-    LeaseStore open(String address, JdbcOptions options) {
+    LeaseStore open(String address, Properties properties, JdbcOptions options) {
         try {
             DriverManager.getDriver(address);
         } catch (SQLException none) {
@@ -42,7 +42,9 @@ public final class JdbcStoreProvider implements StoreProvider {
                     + address.replaceFirst("^([^:]*:[^:]*).*", "$1") + ":…: write it as in " + example()
                     + ", and add the driver of the database to the class path (for the command: drivers/)");
         }
-        DriverConnections connections = new DriverConnections(address, login(System.getenv()));
+        Properties login = login(System.getenv());
+        properties.stringPropertyNames().forEach(name -> login.setProperty(name, properties.getProperty(name)));
+        DriverConnections connections = new DriverConnections(Login.at(address, login, options.timeout()));
         return new EmulatedLeases(
                 new JdbcRecords(connections, address.startsWith("jdbc:postgresql:") ? connections : null, options));
     }

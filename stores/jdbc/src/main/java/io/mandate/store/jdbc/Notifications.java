@@ -1,64 +1,75 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.store.records.CasStore;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hears of changed records by PostgreSQL's notifications, on a connection and a thread that it keeps from the first
+ * Hears of changed records by PostgreSQL's notifications, on a connection and two threads that it keeps from the first
  * watch on. Only speed depends on it, because records are polled too. Thread-safe.
  */
 final class Notifications {
     private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
     private static final String CHANNEL = "mandate";
 
-    /** Leases change most often, and nobody watches them. Commits that notify wait for one another in PostgreSQL. */
-    private static final String UNHEARD = "lease/";
-
-    /** How long the thread may outlive {@link #close}. */
+    /** How long a listener may outlive {@link #close}. */
     private static final int WAIT_MILLIS = 1_000;
 
-    /** After so many waits for nothing the connection is tested: its server may have disappeared without a word. */
-    private static final int SILENT_WAITS_MAX = 30;
+    /** How often the connection is tested, how long an answer may take, and the pause before another connection. */
+    private static final int INTERVAL_MILLIS = 5_000;
 
-    private static final int TEST_SECONDS = 5;
-    private static final long RETRY_MILLIS = 5_000;
+    /** A listener that shows no progress for so many intervals hangs in the driver. */
+    private static final int INTERVALS_MAX = 3;
+
+    /** With those that hang. Each of them doubles the pause before the next. */
+    private static final int LISTENERS_MAX = 16;
 
     private final Connections connections;
     private final Transactions transactions = new Transactions();
     private final RecordWatches watches;
+    private final int intervalMillis;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private @Nullable Thread thread;
-    private volatile boolean hears;
-    /** Only of the thread. */
-    private boolean failing;
+    private boolean begun;
+    private volatile @Nullable Listener present;
+    private volatile boolean failing;
 
     Notifications(Connections connections, RecordWatches watches) {
-        this.connections = connections;
-        this.watches = watches;
+        this(connections, watches, INTERVAL_MILLIS);
     }
 
-    /** What is added to the statement that writes a record. The statement then returns a row if it has written. */
+    Notifications(Connections connections, RecordWatches watches, int intervalMillis) {
+        this.connections = connections;
+        this.watches = watches;
+        this.intervalMillis = intervalMillis;
+    }
+
+    /**
+     * What is added to the statement that writes a record. The statement then returns a row if it has written. Leases
+     * change most often and nobody watches them, and commits that notify wait for one another.
+     */
     static String clause(String record) {
-        return record.startsWith(UNHEARD) ? "" : " RETURNING pg_notify('" + CHANNEL + "', name)";
+        return CasStore.isLease(record) ? "" : " RETURNING pg_notify('" + CHANNEL + "', name)";
     }
 
     /** Begins to listen if that has not begun, and returns whether it works already. */
     synchronized boolean hears() {
-        if (thread == null && !isClosed()) {
-            thread = new Thread(this::hear, "mandate-jdbc-notifications");
-            thread.setDaemon(true);
-            thread.start();
+        if (!begun && !isClosed()) {
+            begun = true;
+            Daemons.start(this::supervise, "mandate-jdbc-notifications");
         }
-        return hears;
+        Listener listener = present;
+        return listener != null && listener.hears;
     }
 
     private boolean isClosed() {
@@ -67,57 +78,103 @@ final class Notifications {
 
     void close() {
         closed.countDown();
+        connections.close();
     }
 
-    private void hear() {
-        while (!isClosed()) {
+    /** Never calls the driver, so that it can replace a listener that hangs there. */
+    private void supervise() {
+        List<Thread> threads = new ArrayList<>();
+        try {
+            do {
+                if (threads.size() < LISTENERS_MAX) {
+                    Listener listener = new Listener();
+                    present = listener;
+                    Thread thread = Daemons.start(listener, "mandate-jdbc-listener");
+                    threads.add(thread);
+                    follow(listener, thread);
+                    present = null;
+                }
+                threads.removeIf(thread -> !thread.isAlive());
+            } while (!closed.await((long) intervalMillis << threads.size(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException unexpected) {
+            closed.countDown();
+        }
+    }
+
+    private void follow(Listener listener, Thread thread) throws InterruptedException {
+        while (thread.isAlive() && !isClosed()) {
+            if (!listener.progressed.getAndSet(false)) {
+                lost("the driver hangs");
+                return;
+            }
+            thread.join((long) INTERVALS_MAX * intervalMillis + WAIT_MILLIS);
+        }
+    }
+
+    private void lost(@Nullable String cause) {
+        if (!failing && !isClosed()) {
+            LOG.warn("notifications-lost cause=\"{}\" consequence=\"changes are polled\"", cause);
+        }
+        failing = true;
+    }
+
+    /** Listens on one connection after the other, until one fails. */
+    private final class Listener implements Runnable {
+        private final AtomicBoolean progressed = new AtomicBoolean(true);
+        private volatile boolean hears;
+
+        @Override
+        public void run() {
             try {
-                Connection connection = connections.take();
-                try {
-                    transactions.run(connection, this::hearOn);
-                } finally {
-                    connections.giveBack(connection);
+                while (isWanted()) {
+                    listenOn(connections.take());
                 }
             } catch (SQLException | RuntimeException failure) {
-                if (!failing && !isClosed()) {
-                    LOG.warn(
-                            "notifications-lost cause=\"{}\" consequence=\"changes are polled\"", failure.getMessage());
-                }
-                failing = true;
+                lost(failure.getMessage());
             }
-            hears = false;
-            pause();
         }
-    }
 
-    private void pause() {
-        try {
-            closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException unexpected) {
-            close();
+        private boolean isWanted() {
+            return equals(present) && !isClosed();
         }
-    }
 
-    private boolean hearOn(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("LISTEN " + CHANNEL);
-            hears = true;
-            failing = false;
-            // What has changed until now was not heard.
-            watches.changed(record -> true);
-            int silentWaits = 0;
-            while (!isClosed()) {
-                Set<String> heard = await(connection);
-                watches.changed(heard::contains);
-                silentWaits = heard.isEmpty() ? silentWaits + 1 : 0;
-                if (silentWaits == SILENT_WAITS_MAX) {
-                    silentWaits = 0;
-                    if (!connection.isValid(TEST_SECONDS)) {
-                        throw new SQLException("the server does not answer");
-                    }
+        private void listenOn(Connection connection) throws SQLException {
+            boolean sound = false;
+            try {
+                sound = NetworkTimeout.run(
+                        connection, intervalMillis, limited -> transactions.run(limited, this::hear));
+            } finally {
+                hears = false;
+                if (sound) {
+                    connections.giveBack(connection);
+                } else {
+                    connections.discard(connection);
                 }
             }
-            statement.execute("UNLISTEN " + CHANNEL);
+        }
+
+        /** Returns when the connection is old, so that its owner can replace it. */
+        private boolean hear(Connection connection) throws SQLException {
+            long startNanos = System.nanoTime();
+            while (isWanted() && System.nanoTime() - startNanos < DriverConnections.AGE_NANOS_MAX) {
+                // The server may have disappeared without a reset, or have changed its role.
+                if ("on".equals(Queries.text(connection, "SHOW transaction_read_only"))) {
+                    throw new SQLException("the server is a standby, or read-only");
+                }
+                Queries.execute(connection, "LISTEN " + CHANNEL);
+                progressed.set(true);
+                if (!hears) {
+                    hears = true;
+                    failing = false;
+                    // What has changed until now was not heard.
+                    watches.changed(record -> true);
+                }
+                long testNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMillis);
+                while (isWanted() && testNanos - System.nanoTime() > 0) {
+                    watches.changed(await(connection)::contains);
+                }
+            }
+            Queries.execute(connection, "UNLISTEN " + CHANNEL);
             return true;
         }
     }

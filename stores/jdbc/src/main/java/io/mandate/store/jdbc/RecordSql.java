@@ -11,7 +11,15 @@ package io.mandate.store.jdbc;
 record RecordSql(Dialect dialect, String table, String timeline) {
     /** Whether it is PostgreSQL, and not only a database with its protocol. */
     boolean isPostgresItself() {
-        return timeline.equals(Dialect.POSTGRESQL.timeline());
+        return timeline.contains(PostgresSafeguards.TIMELINE);
+    }
+
+    /**
+     * Never on MySQL: with statement-based replication a replica would evaluate the expression again, find itself
+     * read-only, and drop the write.
+     */
+    boolean writesNameTimeline() {
+        return !timeline.isEmpty() && dialect != Dialect.MYSQL;
     }
 
     private String name() {
@@ -30,16 +38,16 @@ record RecordSql(Dialect dialect, String table, String timeline) {
     /** Also has the timeline as a parameter. Does nothing if there is such a record, or fails with a duplicate key. */
     String insert() {
         String columns = "INSERT INTO " + name() + " (version, content, summary, name) ";
-        return timeline.isEmpty()
+        return !writesNameTimeline()
                 ? columns + "VALUES (?, ?, ?, ?)"
-                : columns + "SELECT ?, ?, ?, ? FROM (SELECT 1 AS one) server WHERE " + timeline + " = ?"
-                        + (dialect == Dialect.POSTGRESQL ? " ON CONFLICT DO NOTHING" : "");
+                : columns + "SELECT ?, ?, ?, ? FROM (SELECT 1 AS one) server WHERE " + timeline
+                        + " = ? ON CONFLICT DO NOTHING";
     }
 
     /** Also has the expected version and the timeline as parameters. */
     String update() {
         return "UPDATE " + name() + " SET version = ?, content = ?, summary = ? WHERE name = ? AND version = ?"
-                + (timeline.isEmpty() ? "" : " AND " + timeline + " = ?");
+                + (writesNameTimeline() ? " AND " + timeline + " = ?" : "");
     }
 
     /** What an administrator has to run if the user may not create the table. */

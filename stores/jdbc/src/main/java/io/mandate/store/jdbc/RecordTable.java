@@ -80,7 +80,7 @@ final class RecordTable {
                 if (!creates) {
                     statement.setString(place++, expected.stored());
                 }
-                if (!sql.timeline().isEmpty()) {
+                if (sql.writesNameTimeline()) {
                     statement.setString(place, expected.timeline());
                 }
                 return hasWritten(statement);

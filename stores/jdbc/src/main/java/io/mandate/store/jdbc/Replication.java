@@ -8,7 +8,10 @@ public enum Replication {
     /** Not known. If the database does not number its failovers, a warning is logged. */
     UNDECLARED,
 
-    /** It loses none: there is one server, or the next primary has a commit before it is acknowledged. */
+    /**
+     * It loses none: there is one server, or the next primary has a commit before it is acknowledged. Requests fail
+     * while the server's settings say otherwise.
+     */
     SYNCHRONOUS,
 
     /** It may lose some. If the database does not number its failovers, all requests fail. */

@@ -3,13 +3,14 @@ package io.mandate.store.jdbc;
 import io.mandate.election.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,21 +21,28 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs requests on connections on threads of its own, because JDBC blocks. Thread-safe.
  *
- * <p>A request fails when its time is over, whatever holds up its thread. If that is the pool, and it gives a
- * connection at last, a later request uses it. If it is the database, which ends a statement when its time is over, the
- * connection is aborted soon after that: the server may have disappeared without a word.
+ * <p>A worker takes a connection, then the most urgent request that waits, and gives the connection back. Requests for
+ * leases go first, and one of the connections is theirs alone.
+ *
+ * <p>A request fails when its time is over, whatever holds up its worker, and is not sent after that. The database ends
+ * a statement that is overdue, and its connection is aborted soon after: the server may have disappeared without a
+ * reset. Any call of a driver can hang, so {@link Workers} replaces a worker that is overdue.
  */
 final class Requests {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
 
-    /** An operation of a store is one statement, so this many connections carry thousands in a second. */
+    /** A request takes a few round trips at most, so this many connections carry thousands in a second. */
     private static final int CONNECTIONS_MAX = 4;
 
+    private static final int CONNECTIONS_FOR_KEYS_MAX = CONNECTIONS_MAX - 1;
     private static final int WAITING_MAX = 1_000;
-    private static final long IDLE_SECONDS_MAX = 10;
+    private static final int LEASES_WAITING_MAX = 10_000;
 
     /** After the time of a request: the database counts in whole seconds, and from the beginning of the statement. */
-    private static final long ABORT_MILLIS = 1_500;
+    static final long ABORT_MILLIS = 1_500;
+
+    /** How often in the time of a request that waits it is seen whether a worker has become overdue. */
+    private static final int LOOKS_PER_TIMEOUT = 4;
 
     /** What to do on a connection. */
     interface Request<A> {
@@ -45,49 +53,184 @@ final class Requests {
     private final Connections connections;
     private final String store;
     private final long timeoutMillis;
+    private final long timeoutNanos;
     private final Transactions transactions = new Transactions();
-    private final ThreadPoolExecutor threads;
-    private final Set<Asked<?>> unanswered = ConcurrentHashMap.newKeySet();
+    private final ExecutorService threads;
+
+    // Guarded by this, which is never held while a driver or a caller runs.
+    private final Workers workers;
+    private final Set<Asked<?>> leases = new LinkedHashSet<>();
+    private final Set<Asked<?>> others = new LinkedHashSet<>();
+    private final Set<Asked<?>> unanswered = new LinkedHashSet<>();
+    private boolean looksAgain;
+    private boolean closed;
 
     /** @param store for messages */
     Requests(Connections connections, String store, long timeoutMillis) {
         this.connections = connections;
         this.store = store;
         this.timeoutMillis = timeoutMillis;
+        this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        this.workers = new Workers(CONNECTIONS_MAX, timeoutNanos);
         AtomicLong created = new AtomicLong();
-        this.threads = new ThreadPoolExecutor(
-                CONNECTIONS_MAX,
-                CONNECTIONS_MAX,
-                IDLE_SECONDS_MAX,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(WAITING_MAX),
-                task -> {
-                    Thread thread = new Thread(task, "mandate-jdbc-" + created.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
+        this.threads =
+                Executors.newCachedThreadPool(task -> Daemons.of(task, "mandate-jdbc-" + created.incrementAndGet()));
     }
 
     <A> CompletableFuture<A> ask(Request<A> request) {
-        Asked<A> asked = new Asked<>(request);
-        unanswered.add(asked);
-        asked.answer.whenComplete((value, failure) -> unanswered.remove(asked));
-        try {
-            threads.execute(asked);
-        } catch (RejectedExecutionException full) {
-            asked.answer.completeExceptionally(
-                    threads.isShutdown()
-                            ? closed()
-                            : new StoreException(WAITING_MAX + " requests to " + store
-                                    + " wait for a connection: ask for less at a time, or see why it is slow"));
+        return enqueue(new Asked<>(request, others), WAITING_MAX);
+    }
+
+    /** As {@link #ask}, before all requests that are not for leases. */
+    <A> CompletableFuture<A> askForLease(Request<A> request) {
+        return enqueue(new Asked<>(request, leases), LEASES_WAITING_MAX);
+    }
+
+    private synchronized <A> CompletableFuture<A> enqueue(Asked<A> asked, int waitingMax) {
+        if (closed) {
+            return CompletableFuture.failedFuture(closed());
         }
+        if (asked.queue.size() >= waitingMax) {
+            return CompletableFuture.failedFuture(new StoreException(waitingMax + " requests to " + store
+                    + " wait for a connection: ask for less at a time, or see why it is slow"));
+        }
+        asked.queue.add(asked);
+        unanswered.add(asked);
+        startWorkers();
         return asked.answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).handle((value, failure) -> {
+            forget(asked);
             if (failure == null) {
                 return value;
             }
             throw new CompletionException(failure instanceof TimeoutException ? asked.overdue() : failure);
         });
+    }
+
+    private synchronized void forget(Asked<?> asked) {
+        asked.queue.remove(asked);
+        unanswered.remove(asked);
+    }
+
+    private void startWorkers() {
+        startWorkers(false);
+    }
+
+    /** @param connectionIsFree then no request should wait for a login that is under way */
+    private synchronized void startWorkers(boolean connectionIsFree) {
+        if (closed) {
+            return;
+        }
+        long now = System.nanoTime();
+        int servable = leases.size() + Math.min(others.size(), roomForKeys(now));
+        int missing = servable - workers.count(Workers.Task.CONNECT, now);
+        for (int i = connectionIsFree && servable > 0 ? Math.max(1, missing) : missing;
+                i > 0 && workers.mayStart(now);
+                i--) {
+            Workers.Worker worker = workers.start(now);
+            threads.execute(() -> work(worker));
+        }
+        if (!looksAgain && !(leases.isEmpty() && others.isEmpty())) {
+            looksAgain = true;
+            after(timeoutMillis / LOOKS_PER_TIMEOUT, this::lookAgain);
+        }
+    }
+
+    private synchronized void lookAgain() {
+        looksAgain = false;
+        startWorkers();
+    }
+
+    private static void after(long millis, Runnable brief) {
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(brief);
+    }
+
+    private int roomForKeys(long now) {
+        return CONNECTIONS_FOR_KEYS_MAX - workers.count(Workers.Task.KEYS, now);
+    }
+
+    private void work(Workers.Worker worker) {
+        boolean givenBack = false;
+        try {
+            Connection connection = connect(worker);
+            if (connection == null) {
+                return;
+            }
+            Asked<?> asked = next(worker);
+            if (asked == null || asked.runOn(connection)) {
+                connections.giveBack(connection);
+                givenBack = true;
+            } else {
+                connections.discard(connection);
+            }
+        } catch (SQLException | RuntimeException notClosed) {
+            LOG.debug("connection-not-closed store=\"{}\" cause=\"{}\"", store, notClosed.getMessage());
+        } finally {
+            end(worker, givenBack);
+        }
+    }
+
+    private @Nullable Connection connect(Workers.Worker worker) {
+        try {
+            return connections.take();
+        } catch (Throwable failure) {
+            Asked<?> refused = refusedWith(worker);
+            if (refused != null) {
+                refused.fail(failure);
+            }
+            return null;
+        }
+    }
+
+    /** Who is told that there is no connection: a lease last, and nobody if the attempt began long ago. */
+    private synchronized @Nullable Asked<?> refusedWith(Workers.Worker worker) {
+        long now = System.nanoTime();
+        if (worker.isOverdue(now)) {
+            return null;
+        }
+        Asked<?> other = poll(others, now);
+        return other == null ? poll(leases, now) : other;
+    }
+
+    private synchronized @Nullable Asked<?> next(Workers.Worker worker) {
+        long now = System.nanoTime();
+        Asked<?> asked = poll(leases, now);
+        if (asked != null) {
+            worker.begin(Workers.Task.LEASES, asked.deadlineNanos);
+            return asked;
+        }
+        asked = roomForKeys(now) > 0 ? poll(others, now) : null;
+        if (asked != null) {
+            // Replacing it sooner would add connections to a database that is slow already.
+            worker.begin(Workers.Task.KEYS, asked.deadlineNanos + TimeUnit.MILLISECONDS.toNanos(ABORT_MILLIS));
+        } else {
+            worker.begin(Workers.Task.GIVE_BACK, now + timeoutNanos);
+            startWorkers();
+        }
+        return asked;
+    }
+
+    private static @Nullable Asked<?> poll(Set<Asked<?>> queue, long now) {
+        while (!queue.isEmpty()) {
+            Asked<?> first = queue.iterator().next();
+            queue.remove(first);
+            if (first.deadlineNanos - now > 0 && !first.answer.isDone()) {
+                return first;
+            }
+        }
+        return null;
+    }
+
+    private synchronized void noteAnswer() {
+        workers.answered();
+    }
+
+    private synchronized void end(Workers.Worker worker, boolean givenBack) {
+        workers.end(worker);
+        startWorkers(givenBack);
+        if (closed && workers.isEmpty()) {
+            threads.shutdown();
+        }
     }
 
     private StoreException closed() {
@@ -96,84 +239,109 @@ final class Requests {
 
     /** Threads end when the pool and the database let go of them, and are never interrupted: H2 would lose its file. */
     void close() {
-        threads.shutdown();
-        unanswered.forEach(asked -> asked.answer.completeExceptionally(closed()));
+        List<Asked<?>> failing;
+        synchronized (this) {
+            closed = true;
+            failing = new ArrayList<>(unanswered);
+            if (workers.isEmpty()) {
+                threads.shutdown();
+            }
+        }
+        for (Asked<?> asked : failing) {
+            asked.answer.completeExceptionally(closed());
+            asked.abortSoon();
+        }
     }
 
-    private final class Asked<A> implements Runnable {
+    private final class Asked<A> {
         private final Request<A> request;
+        private final Set<Asked<?>> queue;
+        private final long deadlineNanos = System.nanoTime() + timeoutNanos;
         private final CompletableFuture<A> answer = new CompletableFuture<>();
-        private @Nullable Connection used;
+        private volatile boolean sent;
+        private volatile @Nullable Connection used;
+        /** Guarded by this, which only the worker and the thread that aborts take: an abort can hang. */
+        private boolean aborted;
 
-        Asked(Request<A> request) {
+        Asked(Request<A> request, Set<Asked<?>> queue) {
             this.request = request;
+            this.queue = queue;
         }
 
-        @Override
-        public void run() {
-            if (answer.isDone()) {
-                return;
-            }
+        /** Returns whether the connection may be used again. */
+        boolean runOn(Connection connection) {
+            used = connection;
+            sent = true;
+            boolean sound = true;
             try {
-                Connection connection = connections.take();
-                try {
-                    Asked<?> next = this;
-                    while (next != null && next.answer.isDone()) {
-                        next = (Asked<?>) threads.getQueue().poll();
-                    }
-                    if (next != null) {
-                        next.runOn(connection);
-                    }
-                } finally {
-                    connections.giveBack(connection);
+                A value = transactions.run(connection, request);
+                noteAnswer();
+                // A commit that is cancelled while it waits for a replica reports success, so a late one proves
+                // nothing.
+                if (deadlineNanos - System.nanoTime() > 0) {
+                    answer.complete(value);
                 }
             } catch (Throwable failure) {
-                fail(failure);
+                sound = SqlFailures.leavesConnectionSound(failure);
+                if (deadlineNanos - System.nanoTime() > 0) {
+                    fail(failure);
+                }
+            }
+            synchronized (this) {
+                used = null;
+                return sound && !aborted;
             }
         }
 
-        private void runOn(Connection connection) {
-            use(connection);
-            try {
-                answer.complete(transactions.run(connection, request));
-            } catch (Throwable failure) {
-                fail(failure);
-            } finally {
-                use(null);
-            }
-        }
-
-        private void fail(Throwable failure) {
+        void fail(Throwable failure) {
             answer.completeExceptionally(
                     failure instanceof StoreException
                             ? failure
                             : new StoreException(store + " cannot be used: " + failure.getMessage(), failure));
         }
 
-        private synchronized void use(@Nullable Connection connection) {
-            used = connection;
-        }
-
-        private synchronized StoreException overdue() {
-            if (used == null) {
+        StoreException overdue() {
+            if (!sent) {
                 return new StoreException("there was no connection to " + store + " for " + timeoutMillis
-                        + " ms: see whether the pool has one left, and whether the database can be reached");
+                        + " ms: see whether the pool has one left, and whether the database can be reached"
+                        + remedyForStuckWorkers());
             }
-            CompletableFuture.delayedExecutor(ABORT_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(this::abort);
+            abortSoon();
             return new StoreException(store + " has not answered within " + timeoutMillis
                     + " ms: see whether the database is overloaded, or another session has locked its rows");
         }
 
+        void abortSoon() {
+            if (used == null) {
+                return;
+            }
+            after(ABORT_MILLIS, () -> {
+                synchronized (Requests.this) {
+                    if (used != null) {
+                        threads.execute(this::abort);
+                    }
+                }
+            });
+        }
+
         /** Never after the connection was given back, when others use it. */
         private synchronized void abort() {
-            if (used != null) {
+            Connection connection = used;
+            if (connection != null) {
+                aborted = true;
                 try {
-                    used.abort(Runnable::run);
+                    connection.abort(Runnable::run);
                 } catch (SQLException | RuntimeException notAborted) {
                     LOG.warn("connection-not-aborted store=\"{}\" cause=\"{}\"", store, notAborted.getMessage());
                 }
             }
         }
+    }
+
+    private synchronized String remedyForStuckWorkers() {
+        return workers.isFull()
+                ? "; " + Workers.THREADS_MAX + " threads hang in the driver, and no more are started: give the data"
+                        + " source a login timeout and a socket timeout"
+                : "";
     }
 }

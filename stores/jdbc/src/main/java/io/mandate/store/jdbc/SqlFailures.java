@@ -1,6 +1,9 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.store.StoreException;
+import java.io.IOException;
 import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -23,8 +26,8 @@ final class SqlFailures {
 
     private static final int ORACLE_MISSING_TABLE = 942;
 
-    /** No such function, not permitted, not supported; Amazon Aurora without logical replication. */
-    private static final Set<String> MISSING_FUNCTIONS = Set.of("42883", "42501", "0A000", "55000");
+    /** No such function, not permitted, not supported; Amazon Aurora without logical replication; no such setting. */
+    private static final Set<String> MISSING_FUNCTIONS = Set.of("42883", "42501", "0A000", "55000", "42704");
 
     /** PostgreSQL: the session has such a prepared statement already, or has none. */
     private static final Set<String> PREPARED_ELSEWHERE = Set.of("42P05", "26000");
@@ -32,7 +35,25 @@ final class SqlFailures {
     /** Class 42 nearly everywhere; PostgreSQL's missing schema; those of H2 and of SQL Server. */
     private static final Pattern DEFINITIONS = Pattern.compile("42.*|3F000|90079|90096|S0.*");
 
+    /** A broken connection; a read-only transaction; a server that shuts down; H2's broken connection. */
+    private static final Pattern UNSOUND = Pattern.compile("08.*|25006|57P.*|90067|90098|90121");
+
+    /** A server that is read-only: MySQL (3), SQL Server, Oracle. A node of Galera that has left its cluster. */
+    private static final Set<Integer> UNSOUND_CODES = Set.of(1290, 1792, 1836, 3906, 16000, 1047);
+
     private SqlFailures() {}
+
+    /** Whether another request may use the connection, and would not fare better on a new one. */
+    static boolean leavesConnectionSound(Throwable thrown) {
+        if (thrown instanceof StoreException) {
+            return thrown.getCause() == null || leavesConnectionSound(thrown.getCause());
+        }
+        return thrown instanceof SQLException failure
+                && !(failure instanceof UnsuitableServerException)
+                && !(failure instanceof SQLRecoverableException)
+                && !UNSOUND.matcher(state(failure)).matches()
+                && !UNSOUND_CODES.contains(failure.getErrorCode());
+    }
 
     private static String state(SQLException failure) {
         return failure.getSQLState() == null ? "" : failure.getSQLState();
@@ -41,6 +62,11 @@ final class SqlFailures {
     /** Whether nothing was written in favour of another transaction, so that the statement may be repeated. */
     static boolean isConflict(SQLException failure) {
         return CONFLICTS.contains(state(failure));
+    }
+
+    /** Whether a login has failed in the network, and was not refused by a server. */
+    static boolean isUnreachable(SQLException failure) {
+        return failure.getCause() instanceof IOException;
     }
 
     static boolean isDuplicate(SQLException failure) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * leaves the connection as it was. Thread-safe.
  */
 final class Transactions {
-    /** What the pool's connections are like. Asked once: some drivers ask the server each time. */
+    /** What the pool's connections are like. Not asked each time, since some drivers ask the server. */
     private record Defaults(boolean readOnly, boolean uncommitted) {}
 
     private volatile @Nullable Defaults defaults;
@@ -41,6 +41,10 @@ final class Transactions {
         }
         try {
             return request.run(connection);
+        } catch (SQLException | RuntimeException failure) {
+            // The next connection may lead to another server, with other defaults.
+            defaults = null;
+            throw failure;
         } finally {
             if (usual.uncommitted) {
                 connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);

@@ -18,6 +18,12 @@ final class Answers {
         return answer.toCompletableFuture().get(SECONDS_MAX, TimeUnit.SECONDS);
     }
 
+    /** Writes a record at the version that it has, and returns the next. */
+    static String write(JdbcRecords records, String name, String content) throws Exception {
+        return get(records.compareAndSet(name, get(records.read(name)).version(), content, ""))
+                .orElseThrow();
+    }
+
     /** The message of the exception with which a request has to fail. */
     static String failureOf(CompletionStage<?> answer) throws Exception {
         try {

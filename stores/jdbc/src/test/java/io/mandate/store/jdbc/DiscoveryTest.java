@@ -36,7 +36,9 @@ class DiscoveryTest {
     private static RecordSql discover(String product, Replication replication) throws SQLException {
         DatabaseMetaData metaData = Fake.of(DatabaseMetaData.class, (self, method, arguments) -> product);
         Connection connection = Fake.connection((self, method, arguments) -> metaData);
-        return Discovery.of(connection, JdbcOptions.DEFAULT.replication(replication));
+        return new Discovery(JdbcOptions.DEFAULT.replication(replication))
+                .of(connection)
+                .sql();
     }
 
     @Test

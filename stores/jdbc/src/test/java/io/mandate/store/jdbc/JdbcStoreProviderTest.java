@@ -42,7 +42,8 @@ class JdbcStoreProviderTest {
 
     @Test
     void connectionsAreKeptUntilTheStoreIsClosedUnlessTheyBreak() throws Exception {
-        DriverConnections connections = new DriverConnections("jdbc:h2:mem:kept", new Properties());
+        DriverConnections connections =
+                new DriverConnections(Login.at("jdbc:h2:mem:kept", new Properties(), Duration.ofSeconds(1)));
         Connection first = connections.take();
         connections.giveBack(first);
         assertThat(connections.take()).isSameAs(first);

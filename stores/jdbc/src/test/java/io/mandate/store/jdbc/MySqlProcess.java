@@ -1,12 +1,16 @@
 package io.mandate.store.jdbc;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /** Servers of MariaDB and MySQL, which end with this JVM. */
 final class MySqlProcess {
+    private static final String MARIADB_URL = "jdbc:mariadb://127.0.0.1:%d/mandate?user=root&sslMode=disable";
+
     private final Unpacked files;
     private final List<String> program;
 
@@ -17,14 +21,27 @@ final class MySqlProcess {
 
     /** Returns the URL of a database, for its administrator. */
     static String startMariaDb() throws IOException, InterruptedException {
-        Unpacked files = new Unpacked("MARIADB_HOME");
-        new MySqlProcess(files, "sh", files.file("usr/bin/mariadb-install-db"))
-                .initialize("--auth-root-authentication-method=normal", "--skip-test-db");
-        return new MySqlProcess(files, files.file("usr/sbin/mariadbd"))
-                .serve("jdbc:mariadb://127.0.0.1:%d/mandate?user=root&sslMode=disable");
+        return startMariaDb(new Unpacked("MARIADB_HOME"));
     }
 
-    /** As {@link #startMariaDb}. The packages may be of a later Debian: they bring their loader and all libraries. */
+    /** As {@link #startMariaDb()}, with more options. */
+    static String startMariaDb(Unpacked files, String... options) throws IOException, InterruptedException {
+        new MySqlProcess(files, "sh", files.file("usr/bin/mariadb-install-db"))
+                .initialize("--auth-root-authentication-method=normal", "--skip-test-db");
+        return new MySqlProcess(files, files.file("usr/sbin/mariadbd")).serve(MARIADB_URL, options);
+    }
+
+    /** As {@link #startMariaDb(Unpacked, String...)}, for a node that gets its data from a cluster. */
+    static String joinMariaDb(Unpacked files, String... options) throws IOException, InterruptedException {
+        Path data = Files.createDirectory(files.directory().resolve("data"));
+        if (System.getProperty("user.name").equals("root")) {
+            // Started by root, the daemon of rsync that receives them runs as nobody.
+            files.run(List.of("chown", "nobody", files.directory().toString(), data.toString()));
+        }
+        return new MySqlProcess(files, files.file("usr/sbin/mariadbd")).serve(MARIADB_URL, options);
+    }
+
+    /** As {@link #startMariaDb()}. The packages may be of a later Debian: they bring their loader and all libraries. */
     static String startMySql() throws IOException, InterruptedException {
         Unpacked files = new Unpacked("MYSQL_HOME");
         MySqlProcess server = new MySqlProcess(
@@ -59,7 +76,7 @@ final class MySqlProcess {
 
     private String serve(String urlWithPort, String... options) throws IOException {
         int port = Unpacked.freePort();
-        List<String> command = command(options);
+        List<String> command = command();
         command.addAll(List.of(
                 "--bind-address=127.0.0.1",
                 "--port=" + port,
@@ -67,6 +84,7 @@ final class MySqlProcess {
                 "--skip-log-bin",
                 "--innodb-buffer-pool-size=64M",
                 "--max-connections=200"));
+        command.addAll(Arrays.asList(options));
         String url = urlWithPort.formatted(port);
         files.serve(command, url + "&createDatabaseIfNotExist=true");
         return url;

@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.store.CasResult;
@@ -84,6 +85,29 @@ class PostgresStandbyTest {
         servers.failOver();
 
         assertThat(create(asApp(servers.primary()), wronglyDeclared)).isEqualTo(lost);
+    }
+
+    @Test
+    void withoutTimelinesACommitWaitsForTheSynchronousStandbyWhateverTheSessionSays() throws Exception {
+        PostgresReplicas.execute(
+                servers.primary(),
+                "CREATE ROLE app LOGIN",
+                "ALTER ROLE app SET synchronous_commit = local",
+                "GRANT CREATE ON SCHEMA public TO app",
+                "REVOKE EXECUTE ON FUNCTION pg_current_wal_lsn() FROM PUBLIC");
+        JdbcOptions declared = OPTIONS.replication(Replication.SYNCHRONOUS);
+        try (JdbcRecords records = JdbcStore.records(asApp(servers.primary()), declared)) {
+            Answers.write(records, "keys/1", "replicated");
+            servers.cutOffStandby();
+            PostgresReplicas.execute(
+                    servers.primary(), "ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()");
+
+            eventually("a commit waits", () -> {
+                records.read("lease/1")
+                        .thenCompose(found -> records.compareAndSet("lease/1", found.version(), "x", ""));
+                return PostgresReplicas.count(servers.primary(), "pg_stat_activity WHERE wait_event = 'SyncRep'") > 0;
+            });
+        }
     }
 
     private static DataSource asApp(DataSource dataSource) {

@@ -9,22 +9,34 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of requests if the pool or the database keeps them waiting. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RequestsTest {
-    private static final int THREADS = 4;
+    private static final int THREADS_FOR_KEYS = 3;
     private static final long FOR_EVER_MILLIS = 60_000;
 
     private final CountDownLatch poolWorks = new CountDownLatch(1);
     private final CountDownLatch aborted = new CountDownLatch(1);
     private final AtomicInteger taken = new AtomicInteger();
     private final AtomicInteger givenBack = new AtomicInteger();
+    private final Set<String> hanging = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger hung = new AtomicInteger();
+    private final CompletableFuture<Boolean> testEnds = new CompletableFuture<>();
     private final List<Requests> opened = new ArrayList<>();
 
     private Requests requests(long timeoutMillis) {
@@ -35,8 +47,9 @@ class RequestsTest {
 
     private Connection take() throws InterruptedException {
         poolWorks.await();
+        hangIfTold("login");
         taken.incrementAndGet();
-        return Fake.connection((self, method, arguments) -> switch (method.getName()) {
+        return Fake.connection((self, method, arguments) -> switch (hangIfTold(method.getName())) {
             case "getAutoCommit" -> true;
             case "isReadOnly" -> false;
             case "getTransactionIsolation" -> Connection.TRANSACTION_READ_COMMITTED;
@@ -45,12 +58,22 @@ class RequestsTest {
                 aborted.countDown();
                 yield null;
             }
+            case "createStatement" -> throw new SQLException("aborted");
             default -> throw new AssertionError(method.toString());
         });
     }
 
+    private String hangIfTold(String call) {
+        if (hanging.contains(call)) {
+            hung.incrementAndGet();
+            testEnds.join();
+        }
+        return call;
+    }
+
     @AfterEach
     void everyThreadEndsAndEveryConnectionIsGivenBack() {
+        testEnds.complete(true);
         poolWorks.countDown();
         opened.forEach(Requests::close);
         eventually(
@@ -70,7 +93,7 @@ class RequestsTest {
     void aConnectionThatComesTooLateServesALaterRequest() {
         Requests requests = requests(1_000);
         List<CompletableFuture<String>> early = new ArrayList<>();
-        for (int i = 0; i < THREADS; i++) {
+        for (int i = 0; i < THREADS_FOR_KEYS; i++) {
             early.add(requests.ask(connection -> "too late"));
         }
         early.forEach(answer -> assertFails(answer, "no connection to the store for 1000 ms", "pool"));
@@ -79,15 +102,15 @@ class RequestsTest {
         poolWorks.countDown();
 
         assertThat(later.join()).isEqualTo("in time");
-        assertThat(taken).hasValueLessThanOrEqualTo(THREADS);
+        assertThat(taken).hasValueLessThanOrEqualTo(THREADS_FOR_KEYS + 1);
     }
 
     @Test
     void aDatabaseThatNeverAnswersHoldsNoThreadForLong() {
         poolWorks.countDown();
-        Requests requests = requests(50);
+        Requests requests = requests(500);
         List<CompletableFuture<String>> unanswered = new ArrayList<>();
-        for (int i = 0; i < THREADS; i++) {
+        for (int i = 0; i < THREADS_FOR_KEYS; i++) {
             unanswered.add(requests.ask(connection -> {
                 try {
                     aborted.await();
@@ -97,9 +120,124 @@ class RequestsTest {
                 throw new SQLException("aborted");
             }));
         }
-        unanswered.forEach(answer -> assertFails(answer, "the store has not answered within 50 ms"));
+        unanswered.forEach(answer -> assertFails(answer, "the store has not answered within 500 ms"));
+
+        eventually("the connection is aborted", () -> aborted.getCount() == 0);
+        eventually("a later request is answered", () -> answers(requests));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"login", "close"})
+    void callsThatNeverReturnDoNotUseUpTheStore(String call) {
+        poolWorks.countDown();
+        Requests requests = requests(50);
+        hanging.add(call);
+        eventually("more threads hang than there are connections", () -> {
+            answers(requests);
+            return hung.get() > THREADS_FOR_KEYS + 1;
+        });
+
+        hanging.clear();
 
         eventually("a later request is answered", () -> answers(requests));
+    }
+
+    @Test
+    void anAbortThatNeverReturnsHoldsUpNoOtherRequest() {
+        poolWorks.countDown();
+        Requests requests = requests(500);
+        hanging.add("abort");
+        for (int i = 0; i < THREADS_FOR_KEYS; i++) {
+            requests.ask(connection -> testEnds.join());
+        }
+        eventually("each abort hangs", () -> hung.get() == THREADS_FOR_KEYS);
+
+        eventually("a later request is answered", () -> answers(requests));
+    }
+
+    @Test
+    void aLeaseNeitherWaitsForSlowWritesOfKeysNorIsRefusedForThem() {
+        poolWorks.countDown();
+        Requests requests = requests(FOR_EVER_MILLIS);
+        eventually(
+                "the queue is full",
+                () -> IntStream.range(0, 100)
+                        .anyMatch(
+                                i -> requests.ask(connection -> testEnds.join()).isCompletedExceptionally()));
+
+        assertThat(requests.askForLease(connection -> "renewed").join()).isEqualTo("renewed");
+    }
+
+    @Test
+    void aLeaseGetsTheFirstConnectionAlsoIfOthersHaveAskedBefore() {
+        Semaphore pool = new Semaphore(0);
+        Requests requests = new Requests(
+                Connections.of(Fake.source(() -> {
+                    pool.acquire();
+                    return take();
+                })),
+                "the store",
+                FOR_EVER_MILLIS);
+        opened.add(requests);
+        poolWorks.countDown();
+        CompletableFuture<String> key = requests.ask(connection -> "key");
+        CompletableFuture<String> lease = requests.askForLease(connection -> "lease");
+
+        pool.release();
+
+        assertThat(CompletableFuture.anyOf(key, lease).join()).isEqualTo("lease");
+        pool.release(THREADS_FOR_KEYS);
+    }
+
+    @Test
+    void aRequestDoesNotWaitForALoginOnceAConnectionIsFree() {
+        poolWorks.countDown();
+        Requests requests = requests(10 * FOR_EVER_MILLIS);
+        CompletableFuture<Boolean> firstEnds = new CompletableFuture<>();
+        requests.ask(connection -> firstEnds.join());
+        eventually("the first has a connection", () -> taken.get() == 1);
+        hanging.add("login");
+        CompletableFuture<String> lease = requests.askForLease(connection -> "renewed");
+        eventually("a login hangs", () -> hung.get() == 1);
+        hanging.clear();
+
+        firstEnds.complete(true);
+
+        eventually("the lease is renewed", lease::isDone);
+    }
+
+    @Test
+    void overdueRequestsAreNotSentAndTakeNoRoom() {
+        Requests requests = requests(500);
+        AtomicInteger sent = new AtomicInteger();
+        Stream.generate(() -> requests.ask(connection -> sent.incrementAndGet()))
+                .limit(1_000)
+                .toList()
+                .forEach(answer -> assertFails(answer, "no connection"));
+
+        assertFails(requests.ask(connection -> sent.incrementAndGet()), "no connection");
+        poolWorks.countDown();
+        eventually("a later request is answered", () -> answers(requests));
+        assertThat(sent).hasValue(0);
+    }
+
+    @Test
+    void aPoolIsMadeToDropAConnectionThatIsReadOnlyAndNoOther() {
+        poolWorks.countDown();
+        Requests requests = requests(FOR_EVER_MILLIS);
+        assertFails(requests.ask(failing("57014")), "failed");
+        eventually("it is given back", () -> givenBack.get() == 1);
+        assertThat(aborted.getCount()).isOne();
+
+        assertFails(requests.ask(failing("25006")), "failed");
+
+        eventually("it is aborted", () -> aborted.getCount() == 0);
+    }
+
+    private static Requests.Request<String> failing(String state) {
+        return connection -> {
+            throw new SQLException("failed", state);
+        };
     }
 
     private static boolean answers(Requests requests) {
@@ -113,7 +251,7 @@ class RequestsTest {
     @Test
     void requestsBeyondTheLimitAreRefusedAtOnce() {
         Requests requests = requests(FOR_EVER_MILLIS);
-        for (int i = 0; i < THREADS + 1_000; i++) {
+        for (int i = 0; i < 1_000; i++) {
             requests.ask(connection -> "waits");
         }
 

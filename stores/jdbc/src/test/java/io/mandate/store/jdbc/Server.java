@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
@@ -48,7 +49,7 @@ final class Server {
     private @Nullable Exception failure;
     private @Nullable HikariDataSource pool;
 
-    private Server(String name, String remedy, Callable<String> start) {
+    Server(String name, String remedy, Callable<String> start) {
         this.name = name;
         this.remedy = remedy;
         this.start = start;
@@ -79,6 +80,27 @@ final class Server {
             pool = pool(url());
         }
         return pool;
+    }
+
+    /** Runs statements on a connection of their own. */
+    static void execute(String url, String... statements) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            for (String sql : statements) {
+                Queries.execute(connection, sql);
+            }
+        }
+    }
+
+    /** The first value of a query. */
+    static String text(String url, String query) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            return Queries.text(connection, query);
+        }
+    }
+
+    /** A data source without a pool. */
+    static DataSource at(String url) {
+        return Fake.source(() -> DriverManager.getConnection(url));
     }
 
     /** A database's name and version, as it tells them. */

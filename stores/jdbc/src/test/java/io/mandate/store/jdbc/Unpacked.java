@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 /**
  * Programs of a Debian package that is unpacked somewhere or installed. What they start and write ends with this JVM.
@@ -17,6 +19,7 @@ final class Unpacked {
     private static final String LIBRARIES = "usr/lib/x86_64-linux-gnu";
 
     private final Path home;
+    private final List<Process> servers = new ArrayList<>();
     private final Path directory = Files.createTempDirectory("mandate-jdbc");
 
     /** @param variable of the environment, which names where the package is unpacked; not set if it is installed */
@@ -50,6 +53,7 @@ final class Unpacked {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         process.environment().put("LD_LIBRARY_PATH", libraries());
+        process.environment().merge("PATH", file("usr/bin"), (usual, ours) -> ours + ":" + usual);
         return process.start();
     }
 
@@ -68,8 +72,28 @@ final class Unpacked {
     /** Starts a server, and returns when a URL leads to it. */
     void serve(List<String> command, String url) throws IOException {
         Process server = begin(command);
+        servers.add(server);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(server)));
         eventually("an answer at " + url, () -> answers(server, url));
+    }
+
+    /** Ends the servers as a crash does. */
+    void kill() {
+        servers.forEach(server -> server.destroyForcibly().onExit().join());
+    }
+
+    /** The server keeps its connections meanwhile, and answers nothing. */
+    void whileFrozen(Callable<?> meanwhile) throws Exception {
+        whileFrozen(servers.get(0).pid(), meanwhile);
+    }
+
+    static void whileFrozen(long pid, Callable<?> meanwhile) throws Exception {
+        new ProcessBuilder("sh", "-c", "kill -STOP " + pid).start().waitFor();
+        try {
+            meanwhile.call();
+        } finally {
+            new ProcessBuilder("sh", "-c", "kill -CONT " + pid).start().waitFor();
+        }
     }
 
     private boolean answers(Process server, String url) throws IOException {

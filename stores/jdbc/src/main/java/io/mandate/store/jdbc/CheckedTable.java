@@ -1,0 +1,159 @@
+package io.mandate.store.jdbc;
+
+import io.mandate.election.store.StoreException;
+import io.mandate.election.store.records.CasStore;
+import io.mandate.election.store.records.CasStore.VersionedRecord;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table behind the {@link Safeguards} of its database. What was found out about that is found out again after a
+ * failure and after some seconds: the server behind an address changes, and so do its settings. Thread-safe.
+ *
+ * <p>Where commits wait for a replica, a row can be read that no replica has: before the wait (AFTER_COMMIT), or after
+ * it was cancelled. A candidate whose write timed out would find its key, and lead with a token that a failover loses.
+ * So a read of keys that are not known to be replicated is followed by a write, the barrier. Replicas get commits in
+ * order, so once that is acknowledged they have all that was read.
+ */
+final class CheckedTable {
+    static final long KNOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    /** Barriers of many processes would wait for one another on a single row. */
+    private static final int BARRIER_ROWS = 64;
+
+    private static final int BARRIER_TRIES_MAX = 10;
+
+    private record Known(RecordTable table, Safeguards safeguards, long sinceNanos) {}
+
+    private interface Use<A> {
+        A run(RecordTable table, Safeguards.Session session) throws SQLException;
+    }
+
+    private final JdbcOptions options;
+    private final boolean notifies;
+    private final LongSupplier clock;
+    private final Discovery discovery;
+    /** One version for each record at most, and there are some ten thousand records. */
+    private final Map<String, String> replicated = new ConcurrentHashMap<>();
+
+    private volatile @Nullable Known known;
+    /** Until the table has been used it may not exist, and what is found out says nothing about it. */
+    private volatile boolean exists;
+
+    /** @param clock as {@link System#nanoTime} */
+    CheckedTable(JdbcOptions options, boolean notifies, LongSupplier clock) {
+        this.options = options;
+        this.notifies = notifies;
+        this.clock = clock;
+        this.discovery = new Discovery(options);
+    }
+
+    /** As {@link CasStore#readAll}. */
+    List<VersionedRecord> read(Connection connection, List<String> names) throws SQLException {
+        return use(connection, (table, session) -> {
+            List<VersionedRecord> found = table.read(connection, names);
+            if (session.waitsForReplica() && !areReplicated(names, found)) {
+                long startNanos = clock.getAsLong();
+                try {
+                    writeBarrier(connection, table);
+                } catch (StoreException failure) {
+                    if (failure.getCause() instanceof SQLException refusal && SqlFailures.isOfDefinition(refusal)) {
+                        // A user who may only read has no key to lead with.
+                        return found;
+                    }
+                    throw failure;
+                }
+                session.confirmWrite();
+                for (int i = 0; i < names.size() && isInTime(startNanos); i++) {
+                    replicated.put(names.get(i), found.get(i).version());
+                }
+            }
+            return found;
+        });
+    }
+
+    /** Leases do not matter: they hold no token, and their holders count only on renewals that were acknowledged. */
+    private boolean areReplicated(List<String> names, List<VersionedRecord> found) {
+        for (int i = 0; i < names.size(); i++) {
+            VersionedRecord record = found.get(i);
+            if (!CasStore.isLease(names.get(i))
+                    && !record.isAbsent()
+                    && !record.version().equals(replicated.get(names.get(i)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void writeBarrier(Connection connection, RecordTable table) throws SQLException {
+        for (int tries = 0; tries < BARRIER_TRIES_MAX; tries++) {
+            String name = "barrier/" + ThreadLocalRandom.current().nextInt(BARRIER_ROWS);
+            String version = table.read(connection, List.of(name)).get(0).version();
+            if (table.write(connection, name, version, "barrier", "whether a replica has what was read")
+                    .isPresent()) {
+                return;
+            }
+        }
+        throw new StoreException("table " + options.table() + " has refused " + BARRIER_TRIES_MAX
+                + " writes at the version that it had just returned: see whether the database is overloaded");
+    }
+
+    /** As {@link CasStore#compareAndSet}. */
+    Optional<String> write(Connection connection, String name, String expectedVersion, String content, String summary)
+            throws SQLException {
+        return use(connection, (table, session) -> {
+            long startNanos = clock.getAsLong();
+            Optional<String> written = table.write(connection, name, expectedVersion, content, summary);
+            if (written.isPresent()) {
+                session.confirmWrite();
+                if (session.waitsForReplica() && !CasStore.isLease(name) && isInTime(startNanos)) {
+                    replicated.put(name, written.get());
+                }
+            }
+            return written;
+        });
+    }
+
+    /** A later answer may be that of a commit whose wait the statement's timeout has cancelled. */
+    private boolean isInTime(long startNanos) {
+        return clock.getAsLong() - startNanos < options.timeout().toNanos();
+    }
+
+    private <A> A use(Connection connection, Use<A> use) throws SQLException {
+        int limitMillis = Math.toIntExact(options.timeout().toMillis() + Requests.ABORT_MILLIS);
+        try {
+            return NetworkTimeout.run(connection, limitMillis, limited -> {
+                Known database = know(limited);
+                try (Safeguards.Session session = database.safeguards.begin(limited)) {
+                    A result = use.run(database.table, session);
+                    exists = true;
+                    return result;
+                }
+            });
+        } catch (SQLException | RuntimeException failure) {
+            known = null;
+            throw failure;
+        }
+    }
+
+    /** Requests that come together may all find out. */
+    private Known know(Connection connection) throws SQLException {
+        Known database = known;
+        long now = clock.getAsLong();
+        if (database == null || now - database.sinceNanos >= KNOWN_NANOS_MAX) {
+            boolean lasts = exists;
+            Discovery.Found found = discovery.of(connection);
+            database = new Known(new RecordTable(found.sql(), options.timeout(), notifies), found.safeguards(), now);
+            known = lasts ? database : null;
+        }
+        return database;
+    }
+}

@@ -1,0 +1,91 @@
+package io.mandate.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connections like those of a pool, which the application cannot take. If the server admits no more than the pool has,
+ * they are borrowed from it. Thread-safe.
+ */
+final class ConnectionsBesidePool implements Connections {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionsBesidePool.class);
+
+    /** Data sources of drivers and of Spring that open a connection for each caller. */
+    private static final Pattern UNPOOLED = Pattern.compile(".*\\.(PGSimple|Jdbc|MariaDb|Mysql|SQLServer|Oracle"
+            + "|DriverManager|SimpleDriver)DataSource|.*\\$EmbeddedDataSourceProxy");
+
+    private static final long LOGIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final DriverConnections own;
+    private final Connections pool;
+    private final AtomicBoolean warned = new AtomicBoolean();
+    private volatile long nextLoginNanos = System.nanoTime();
+
+    private ConnectionsBesidePool(Login login, DataSource pool) {
+        this.own = new DriverConnections(login);
+        this.pool = Connections.of(pool);
+    }
+
+    /** Otherwise the connections of the data source itself. */
+    static Connections ifPossible(DataSource dataSource) {
+        return PoolLogins.of(dataSource)
+                .<Connections>map(login -> new ConnectionsBesidePool(login, dataSource))
+                .orElseGet(() -> Connections.of(dataSource));
+    }
+
+    static void warnIfImpossible(DataSource dataSource) {
+        String type = dataSource.getClass().getName();
+        if (PoolLogins.of(dataSource).isEmpty() && !UNPOOLED.matcher(type).matches()) {
+            warn("the store cannot log in as " + type + " does");
+        }
+    }
+
+    private static void warn(String cause) {
+        LOG.warn(
+                "store-shares-pool cause=\"{}\" consequence=\"terms end if the application uses all connections for a"
+                        + " TTL\" remedy=\"open the store by its URL (Spring Boot: mandate.store.url), or give it a"
+                        + " pool of its own with JdbcStore.borrowing\"",
+                cause);
+    }
+
+    @Override
+    public Connection take() throws SQLException {
+        if (nextLoginNanos - System.nanoTime() > 0) {
+            return pool.take();
+        }
+        try {
+            return own.take();
+        } catch (SQLException refused) {
+            if (SqlFailures.isUnreachable(refused)) {
+                throw refused;
+            }
+            Connection borrowed = pool.take();
+            nextLoginNanos = System.nanoTime() + LOGIN_PAUSE_NANOS;
+            if (!warned.getAndSet(true)) {
+                warn("a login beside the pool has failed: " + refused.getMessage());
+            }
+            return borrowed;
+        }
+    }
+
+    @Override
+    public void giveBack(Connection connection) throws SQLException {
+        (own.hasLent(connection) ? own : pool).giveBack(connection);
+    }
+
+    @Override
+    public void discard(Connection connection) throws SQLException {
+        (own.hasLent(connection) ? own : pool).discard(connection);
+    }
+
+    @Override
+    public void close() {
+        own.close();
+    }
+}

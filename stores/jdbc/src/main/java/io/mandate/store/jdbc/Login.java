@@ -1,0 +1,46 @@
+package io.mandate.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+
+/** Opens connections that belong to no pool. Thread-safe. */
+interface Login {
+    /** A login may take much longer than a request: it has several round trips, and may wake a server. */
+    Duration TIMEOUT_MIN = Duration.ofSeconds(10);
+
+    Connection open() throws SQLException;
+
+    /**
+     * By the driver for a URL, with the timeouts that it knows unless the URL or the properties have them.
+     *
+     * @param timeout of a request
+     */
+    static Login at(String url, Properties given, Duration timeout) {
+        Properties properties = new Properties();
+        timeouts(url, TIMEOUT_MIN.plus(timeout)).forEach((name, value) -> {
+            if (!url.toLowerCase(Locale.ROOT).contains(name.toLowerCase(Locale.ROOT) + "=")) {
+                properties.setProperty(name, value.toString());
+            }
+        });
+        given.stringPropertyNames().forEach(name -> properties.setProperty(name, given.getProperty(name)));
+        return () -> DriverManager.getConnection(url, properties);
+    }
+
+    /** Of the socket: the {@code loginTimeout} of PostgreSQL's driver would leave a thread behind that still waits. */
+    private static Map<String, Long> timeouts(String url, Duration limit) {
+        long seconds = limit.toSeconds();
+        long millis = limit.toMillis();
+        return switch (url.replaceFirst("(?s)^[^:]*:([^:]*).*", "$1")) {
+            case "postgresql" -> Map.of("connectTimeout", seconds, "socketTimeout", seconds);
+            case "mysql", "mariadb" -> Map.of("connectTimeout", millis, "socketTimeout", millis);
+            case "sqlserver" -> Map.of("loginTimeout", seconds, "socketTimeout", millis);
+            case "oracle" -> Map.of("oracle.net.CONNECT_TIMEOUT", millis, "oracle.jdbc.ReadTimeout", millis);
+            default -> Map.of();
+        };
+    }
+}

@@ -1,0 +1,87 @@
+package io.mandate.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Variables of a session of MySQL or MariaDB at one moment. Reading them needs no privilege. */
+record MySqlVariables(Map<String, String> values) {
+    private static final List<String> WANTED = List.of(
+            "hostname",
+            "port",
+            "server_id",
+            "read_only",
+            "innodb_read_only",
+            "innodb_flush_log_at_trx_commit",
+            "log_bin",
+            "sql_log_bin",
+            "rpl_semi_sync_master_enabled",
+            "rpl_semi_sync_source_enabled",
+            "wsrep_on",
+            "wsrep_provider",
+            "wsrep_sync_wait",
+            "wsrep_dirty_reads",
+            "group_replication_group_name",
+            "group_replication_consistency");
+
+    /** Finds those that the server has, which takes it milliseconds. */
+    static MySqlVariables find(Connection connection) throws SQLException {
+        return shown(connection, "SHOW VARIABLES WHERE Variable_name IN ('" + String.join("', '", WANTED) + "')");
+    }
+
+    /** The result of {@code SHOW VARIABLES} or {@code SHOW STATUS}. */
+    static MySqlVariables shown(Connection connection, String sql) throws SQLException {
+        Map<String, String> values = new HashMap<>();
+        Queries.rows(connection, sql).forEach(row -> values.put(row.get(0).toLowerCase(Locale.ROOT), row.get(1)));
+        return new MySqlVariables(values);
+    }
+
+    /** The present values of the same variables, which is quick. */
+    MySqlVariables readAgain(Connection connection) throws SQLException {
+        List<String> names = WANTED.stream().filter(values::containsKey).toList();
+        String sql = names.stream().map(name -> "@@" + name).collect(Collectors.joining(", ", "SELECT ", ""));
+        List<String> row = Queries.rows(connection, sql).get(0);
+        Map<String, String> present = new HashMap<>();
+        for (int i = 0; i < names.size(); i++) {
+            present.put(names.get(i), row.get(i));
+        }
+        return new MySqlVariables(present);
+    }
+
+    /** Empty if the server has no such variable. */
+    String text(String name) {
+        return values.getOrDefault(name, "");
+    }
+
+    /** Whether the variable exists, and is neither off nor zero. */
+    boolean isOn(String name) {
+        return !List.of("", "0", "OFF").contains(text(name));
+    }
+
+    String server() {
+        return text("hostname") + ":" + text("port") + " " + text("server_id");
+    }
+
+    boolean isSemiSynchronous() {
+        return isOn("rpl_semi_sync_master_enabled") || isOn("rpl_semi_sync_source_enabled");
+    }
+
+    boolean isGalera() {
+        return isOn("wsrep_on")
+                && isOn("wsrep_provider")
+                && !text("wsrep_provider").equalsIgnoreCase("none");
+    }
+
+    boolean isGroupReplication() {
+        return isOn("group_replication_group_name");
+    }
+
+    /** Whether a commit waits for another server. */
+    boolean isReplicated() {
+        return isSemiSynchronous() || isGalera() || isGroupReplication();
+    }
+}

@@ -1,0 +1,28 @@
+package io.mandate.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+
+/** Limits each wait for the server. An abort alone does not: some drivers abort by logging in to the same server. */
+final class NetworkTimeout {
+    private NetworkTimeout() {}
+
+    /** Leaves the connection with the timeout that it had. */
+    static <A> A run(Connection connection, int millis, Requests.Request<A> request) throws SQLException {
+        int usual;
+        try {
+            usual = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, millis);
+        } catch (SQLFeatureNotSupportedException none) {
+            return request.run(connection);
+        }
+        try {
+            return request.run(connection);
+        } finally {
+            if (!connection.isClosed()) {
+                connection.setNetworkTimeout(Runnable::run, usual);
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.mandate.store.jdbc;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Logs in as a pool does, without taking one of its connections. By reflection, since a store depends on no pool. The
+ * pool is asked at each login, so a password that is rotated is followed.
+ */
+final class PoolLogins {
+    private interface Reflective {
+        Connection open(DataSource pool) throws SQLException, ReflectiveOperationException;
+    }
+
+    private PoolLogins() {}
+
+    /**
+     * Empty for another data source. That includes a wrapper and a subclass with its own {@code getConnection}: either
+     * may choose another server or schema, where the store would find another table, and another leader.
+     */
+    static Optional<Login> of(DataSource pool) {
+        Method getConnection = method(pool, "getConnection");
+        return switch (getConnection == null
+                ? ""
+                : getConnection.getDeclaringClass().getName()) {
+            case "com.zaxxer.hikari.HikariDataSource" -> login(pool, PoolLogins::hikari);
+            case "org.apache.tomcat.jdbc.pool.DataSourceProxy" -> login(pool, PoolLogins::tomcat);
+            case "org.apache.commons.dbcp2.BasicDataSource" -> login(pool, PoolLogins::dbcp);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<Login> login(DataSource pool, Reflective reflective) {
+        return Optional.of(() -> {
+            try {
+                return reflective.open(pool);
+            } catch (ReflectiveOperationException | RuntimeException failure) {
+                Throwable cause = failure instanceof InvocationTargetException thrown ? thrown.getCause() : failure;
+                throw cause instanceof SQLException refused
+                        ? refused
+                        : new SQLException(
+                                "no login like that of " + pool.getClass().getName() + ": " + cause, cause);
+            }
+        });
+    }
+
+    private static Connection hikari(DataSource pool) throws SQLException, ReflectiveOperationException {
+        if (get(pool, "getHikariPoolMXBean") == null || Boolean.TRUE.equals(get(pool, "isClosed"))) {
+            // Starts the pool, or fails in its words.
+            pool.getConnection().close();
+        }
+        DataSource driver = (DataSource) require(require(pool, "getHikariPoolMXBean"), "getUnwrappedDataSource");
+        Object provider = method(pool, "getCredentialsProvider") == null ? null : get(pool, "getCredentialsProvider");
+        Object credentials = pool;
+        if (provider != null) {
+            credentials = require(provider, "getCredentials");
+        } else if (overrides(pool, "getCredentials")) {
+            credentials = require(pool, "getCredentials");
+        }
+        String user = (String) get(credentials, "getUsername");
+        return prepared(
+                get(pool, "getCatalog"),
+                get(pool, "getSchema"),
+                Collections.singleton(get(pool, "getConnectionInitSql")),
+                user == null
+                        ? driver.getConnection()
+                        : driver.getConnection(user, (String) get(credentials, "getPassword")));
+    }
+
+    private static Connection tomcat(DataSource pool) throws SQLException, ReflectiveOperationException {
+        Method properties = pool.getClass().getMethod("getPoolProperties");
+        Method started = pool.getClass().getMethod("createPool");
+        Object single = Class.forName(
+                        "org.apache.tomcat.jdbc.pool.PooledConnection",
+                        true,
+                        started.getReturnType().getClassLoader())
+                .getConstructor(properties.getReturnType(), started.getReturnType())
+                .newInstance(properties.invoke(pool), started.invoke(pool));
+        get(single, "connect");
+        return prepared(
+                get(pool, "getDefaultCatalog"), null, Collections.singleton(get(pool, "getInitSQL")), (Connection)
+                        require(single, "getConnection"));
+    }
+
+    private static Connection dbcp(DataSource pool) throws SQLException, ReflectiveOperationException {
+        // The properties for the driver have no public getter.
+        Method factory = pool.getClass()
+                .getMethod("getConnection")
+                .getDeclaringClass()
+                .getDeclaredMethod("createConnectionFactory");
+        factory.setAccessible(true);
+        return prepared(
+                get(pool, "getDefaultCatalog"),
+                get(pool, "getDefaultSchema"),
+                (Collection<?>) require(pool, "getConnectionInitSqls"),
+                (Connection)
+                        factory.getReturnType().getMethod("createConnection").invoke(factory.invoke(pool)));
+    }
+
+    private static Connection prepared(
+            @Nullable Object catalog, @Nullable Object schema, Collection<?> initSql, Connection connection)
+            throws SQLException {
+        try {
+            connection.setAutoCommit(true);
+            if (catalog != null) {
+                connection.setCatalog(catalog.toString());
+            }
+            if (schema != null) {
+                connection.setSchema(schema.toString());
+            }
+            for (Object sql : initSql) {
+                if (sql != null) {
+                    try (Statement statement = connection.createStatement()) {
+                        statement.execute(sql.toString());
+                    }
+                }
+            }
+            return connection;
+        } catch (SQLException | RuntimeException failure) {
+            DriverConnections.closeQuietly(connection);
+            throw failure;
+        }
+    }
+
+    private static boolean overrides(DataSource pool, String name) {
+        Method method = method(pool, name);
+        return method != null && !method.getDeclaringClass().getName().startsWith("com.zaxxer.hikari.");
+    }
+
+    private static @Nullable Method method(Object of, String name) {
+        try {
+            return of.getClass().getMethod(name);
+        } catch (NoSuchMethodException inAnotherVersion) {
+            return null;
+        }
+    }
+
+    /** The method may be that of a subclass that is not public. */
+    private static @Nullable Object get(Object of, String name) throws ReflectiveOperationException {
+        Method method = of.getClass().getMethod(name);
+        method.trySetAccessible();
+        return method.invoke(of);
+    }
+
+    private static Object require(Object of, String name) throws ReflectiveOperationException {
+        return Objects.requireNonNull(get(of, name), name);
+    }
+}

@@ -1,0 +1,97 @@
+package io.mandate.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * What PostgreSQL is asked. Role, timeline and {@code synchronous_commit} are an expression within each statement, so
+ * they hold for the server that runs it, also behind a proxy, and leave nothing in the session.
+ */
+final class PostgresSafeguards {
+    static final String TIMELINE = "substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"
+            + " || (SELECT system_identifier FROM pg_control_system())";
+
+    /** Without it, a crash could lose commits within one timeline. */
+    private static final String LOCAL_COMMIT =
+            "coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local')";
+
+    /** Waits for the synchronous standbys, if there are any. */
+    private static final String REPLICATED_COMMIT =
+            "CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END";
+
+    private PostgresSafeguards() {}
+
+    static Discovery.Found discover(Connection connection, Discovery discovery) throws SQLException {
+        String table = discovery.table();
+        String timeline = onPrimary(discovery.isDeclaredSynchronous() ? REPLICATED_COMMIT : LOCAL_COMMIT, TIMELINE);
+        Safeguards safeguards = any -> Safeguards.Session.PLAIN;
+        if (!evaluates(connection, table, timeline)) {
+            discovery.requireNoLoss(Dialect.POSTGRESQL, "PostgreSQL");
+            timeline = onPrimary(REPLICATED_COMMIT, "''");
+            if (!evaluates(connection, table, timeline)) {
+                timeline = Dialect.POSTGRESQL.role();
+            }
+            safeguards = withoutTimeline(connection, discovery);
+        }
+        String persistence = ask(connection, "SELECT relpersistence FROM pg_class WHERE oid = to_regclass(?)", table)
+                .orElse("");
+        if (persistence.equals("u")) {
+            throw discovery.volatileTable("UNLOGGED", "ALTER TABLE " + table + " SET LOGGED");
+        }
+        if (persistence.equals("t")) {
+            throw discovery.volatileTable("TEMPORARY", "DROP TABLE " + table + ", and name a schema that lasts");
+        }
+        if (ask(connection, "SELECT current_setting('fsync')").equals(Optional.of("off"))) {
+            // Not refused: Amazon Aurora and Neon have it off, and keep commits in their storage.
+            discovery.mayLoseCommits("fsync is off", "set fsync = on, unless the storage is durable without it");
+        }
+        return new Discovery.Found(new RecordSql(Dialect.POSTGRESQL, table, timeline), safeguards);
+    }
+
+    private static String onPrimary(String synchronousCommit, String value) {
+        return "CASE WHEN pg_is_in_recovery() OR current_setting('transaction_read_only') = 'on' THEN 'standby'"
+                + " WHEN set_config('synchronous_commit', " + synchronousCommit + ", true) <> 'off' THEN " + value
+                + " END";
+    }
+
+    private static boolean evaluates(Connection connection, String table, String expression) throws SQLException {
+        Optional<String> value = ask(connection, "SELECT " + expression);
+        Discovery.requirePrimary(table, value.orElse(""));
+        return value.isPresent();
+    }
+
+    /** Then only synchronous standbys keep a failover from repeating tokens. */
+    private static Safeguards withoutTimeline(Connection connection, Discovery discovery) throws SQLException {
+        String standbys = "SELECT current_setting('synchronous_standby_names')";
+        Optional<String> names = ask(connection, standbys);
+        if (names.isEmpty()) {
+            return any -> Safeguards.Session.PLAIN;
+        }
+        if (names.get().isEmpty()
+                && !ask(connection, "SELECT pid FROM pg_stat_replication")
+                        .orElse("")
+                        .isEmpty()) {
+            discovery.mayLoseCommits(
+                    "the server has standbys, and synchronous_standby_names is empty",
+                    "name those that may be promoted, or let the user call pg_current_wal_lsn, pg_walfile_name and"
+                            + " pg_control_system");
+        }
+        return used -> {
+            boolean synchronous = !Queries.text(used, standbys).isEmpty();
+            return () -> synchronous;
+        };
+    }
+
+    /** Empty if the server cannot tell, or does not tell this user. */
+    private static Optional<String> ask(Connection connection, String sql, String... parameters) throws SQLException {
+        try {
+            return Optional.of(Queries.text(connection, sql, parameters));
+        } catch (SQLException failure) {
+            if (SqlFailures.isMissingFunction(failure) || SqlFailures.isMissingTable(failure)) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+}

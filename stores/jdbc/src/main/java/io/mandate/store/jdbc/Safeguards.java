@@ -1,0 +1,30 @@
+package io.mandate.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** What is asked of a server and set in its session for each request. Thread-safe. */
+interface Safeguards {
+    /**
+     * Prepares a connection for one request.
+     *
+     * @throws UnsuitableServerException if reads could be stale there, or writes be lost
+     */
+    Session begin(Connection connection) throws SQLException;
+
+    /** A connection during one request. */
+    interface Session extends AutoCloseable {
+        /** One in which nothing was set, and nothing is left to check. */
+        Session PLAIN = () -> false;
+
+        /** Whether a commit is only safe from a failover once a replica has it, which may be after others read it. */
+        boolean waitsForReplica();
+
+        /** Fails if the write that has just been acknowledged may be lost all the same. */
+        default void confirmWrite() throws SQLException {}
+
+        /** Leaves the connection as it was. */
+        @Override
+        default void close() throws SQLException {}
+    }
+}

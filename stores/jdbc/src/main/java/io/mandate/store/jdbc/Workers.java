@@ -1,0 +1,102 @@
+package io.mandate.store.jdbc;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decides when another thread may call the driver. Not thread-safe.
+ *
+ * <p>Nothing can end a login that hangs in a driver without timeouts. So a worker that is overdue no longer counts, and
+ * another one takes its place. While the database does not answer, those begin one at a time, after pauses of half the
+ * outage so far: an outage of a minute costs a dozen threads, and one of a day about thirty.
+ */
+final class Workers {
+    /** With those that are overdue. */
+    static final int THREADS_MAX = 64;
+
+    /** What a worker does. */
+    enum Task {
+        CONNECT,
+        LEASES,
+        KEYS,
+        GIVE_BACK
+    }
+
+    /** One use of a connection, from the wait for it until it is given back. */
+    static final class Worker {
+        private final long startNanos;
+        private Task task = Task.CONNECT;
+        private long deadlineNanos;
+        private boolean unansweredSinceStart = true;
+
+        private Worker(long startNanos, long deadlineNanos) {
+            this.startNanos = startNanos;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        void begin(Task next, long untilNanos) {
+            task = next;
+            deadlineNanos = untilNanos;
+        }
+
+        boolean isOverdue(long nowNanos) {
+            return nowNanos - deadlineNanos >= 0;
+        }
+    }
+
+    private final int activeMax;
+    private final long timeoutNanos;
+    /** The oldest first. */
+    private final List<Worker> all = new ArrayList<>();
+
+    /** @param activeMax workers that are not overdue */
+    Workers(int activeMax, long timeoutNanos) {
+        this.activeMax = activeMax;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    /** Of those that are not overdue. */
+    int count(Task task, long nowNanos) {
+        return (int) all.stream()
+                .filter(worker -> worker.task == task && !worker.isOverdue(nowNanos))
+                .count();
+    }
+
+    boolean mayStart(long nowNanos) {
+        if (isFull()
+                || all.stream().filter(worker -> !worker.isOverdue(nowNanos)).count() >= activeMax) {
+            return false;
+        }
+        for (Worker first : all) {
+            if (first.unansweredSinceStart && first.isOverdue(nowNanos)) {
+                Worker last = all.get(all.size() - 1);
+                long pauseNanos = Math.max(timeoutNanos, (last.startNanos - first.startNanos) / 2);
+                return nowNanos - last.startNanos >= pauseNanos;
+            }
+        }
+        return true;
+    }
+
+    Worker start(long nowNanos) {
+        Worker worker = new Worker(nowNanos, nowNanos + timeoutNanos);
+        all.add(worker);
+        return worker;
+    }
+
+    /** The database has answered one worker, so those that hang say nothing about it any more. */
+    void answered() {
+        all.forEach(worker -> worker.unansweredSinceStart = false);
+    }
+
+    void end(Worker worker) {
+        all.remove(worker);
+    }
+
+    boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    boolean isFull() {
+        return all.size() >= THREADS_MAX;
+    }
+}
