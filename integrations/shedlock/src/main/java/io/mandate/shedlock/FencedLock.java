@@ -88,7 +88,7 @@ public final class FencedLock implements SimpleLock {
             // The write may take effect without an answer.
             state.moveTo(expiry);
         }
-        if (key.moveEnd(expiry.wallTime())) {
+        if (key.moveEnd(expiry.wallTime(), state.deadline())) {
             state.moveTo(expiry);
         } else {
             state.superseded();

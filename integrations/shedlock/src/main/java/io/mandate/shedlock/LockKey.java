@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -27,11 +28,17 @@ final class LockKey {
     private final LeaseStore store;
     private final String name;
     private final String key;
+    private final Retries retries;
+    private final Sweeps sweeps;
     private final String holder = "\t" + Utils.getHostname() + "\t" + UUID.randomUUID();
     private long version;
     private long creation;
+    /** The latest end that was sent to the store. */
+    private Instant latestEnd = Instant.EPOCH;
+    /** Whether a request to create the key was not answered. It may take effect at any time, even after a release. */
+    private boolean mayAppear;
 
-    LockKey(LeaseStore store, String name) {
+    LockKey(LeaseStore store, String name, Retries retries, Sweeps sweeps) {
         Guard.requireName("name of a lock", name);
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > NAME_BYTES_MAX) {
@@ -40,6 +47,8 @@ final class LockKey {
         }
         this.store = store;
         this.name = name;
+        this.retries = retries;
+        this.sweeps = sweeps;
         // A directory of its own: stores without leases keep a directory in one record.
         this.key = "shedlock/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/lock";
     }
@@ -49,7 +58,25 @@ final class LockKey {
     }
 
     boolean acquire(Instant end) {
+        boolean acquired = false;
+        try {
+            acquired = retries.untilInterrupted(end, () -> tryToAcquire(end));
+            return acquired;
+        } finally {
+            if (!acquired && mayAppear) {
+                sweep(Instant.EPOCH);
+            }
+        }
+    }
+
+    private boolean tryToAcquire(Instant end) {
         Entry present = await(store.read(key)).orElse(null);
+        if (present != null && present.value().equals(end + holder)) {
+            // An earlier try has created it.
+            version = present.version();
+            creation = present.creation();
+            return true;
+        }
         if (present != null) {
             if (endOf(present).isAfter(ClockProvider.now())) {
                 return false;
@@ -59,23 +86,61 @@ final class LockKey {
                 await(store.delete(key, creation));
             }
         }
-        return write(0, end);
-    }
-
-    /** False if another has taken the lock. */
-    boolean moveEnd(Instant end) {
-        return write(version, end);
-    }
-
-    void release(Instant notBefore) {
-        if (notBefore.isAfter(ClockProvider.now())) {
-            moveEnd(notBefore);
-        } else {
-            await(store.delete(key, creation));
+        try {
+            return write(0, end);
+        } catch (LockException unknown) {
+            mayAppear = true;
+            throw unknown;
         }
     }
 
+    /**
+     * False if another has taken the lock.
+     *
+     * @param presentEnd after which another try is of no use
+     */
+    boolean moveEnd(Instant end, Instant presentEnd) {
+        return retries.untilInterrupted(presentEnd, () -> write(version, end));
+    }
+
+    void release(Instant notBefore) {
+        try {
+            retries.despiteInterruption(
+                    latestEnd,
+                    () -> notBefore.isAfter(ClockProvider.now())
+                            ? write(version, notBefore)
+                            : await(store.delete(key, creation)));
+        } catch (LockException failed) {
+            if (sweep(notBefore)) {
+                throw new LockException(failed.getMessage() + "; the release goes on in the background", failed);
+            }
+            throw failed;
+        }
+        if (mayAppear) {
+            sweep(notBefore);
+        }
+    }
+
+    private boolean sweep(Instant notBefore) {
+        return sweeps.begin(latestEnd, mayAppear, () -> releaseIfOurs(notBefore));
+    }
+
+    /** Returns false if the key has changed meanwhile. Runs on any thread, so it uses no field that changes. */
+    private CompletionStage<Boolean> releaseIfOurs(Instant notBefore) {
+        return store.read(key).thenCompose(found -> {
+            Entry ours = found.filter(entry -> entry.value().endsWith(holder)).orElse(null);
+            if (ours == null || ours.value().equals(notBefore + holder)) {
+                return CompletableFuture.completedFuture(true);
+            }
+            return notBefore.isAfter(ClockProvider.now())
+                    ? store.compareAndSet(key, ours.version(), notBefore + holder, 0)
+                            .thenApply(result -> result instanceof CasResult.Written)
+                    : store.delete(key, ours.creation()).thenApply(deleted -> true);
+        });
+    }
+
     private boolean write(long expectedVersion, Instant end) {
+        latestEnd = end.isAfter(latestEnd) ? end : latestEnd;
         CasResult result = await(store.compareAndSet(key, expectedVersion, end + holder, 0));
         if (result instanceof CasResult.Written written) {
             version = written.entry().version();

@@ -2,6 +2,7 @@ package io.mandate.shedlock;
 
 import io.mandate.election.Term;
 import io.mandate.election.store.LeaseStore;
+import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -21,10 +22,17 @@ import net.javacrumbs.shedlock.support.LockException;
  * {@code lockAtLeastFor} in any case, also if its process dies. Both count on the wall clocks of the processes. If
  * those differ, or work takes too long, two processes work at once; a guard then refuses the writes of the earlier one.
  *
- * <p>Failures of the store are a {@link LockException}. Thread-safe.
+ * <p>Locking, extending and unlocking are tried again for up to 30 s while the store fails, and then throw a
+ * {@link LockException}. A lock that is not released by then, or that was perhaps acquired, is released in the
+ * background for as long as the store is open. Thread-safe.
  */
 public final class MandateLockProvider implements ExtensibleLockProvider {
+    /** As long as a provider on HikariCP waits for a connection by default. */
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
+
     private final LeaseStore store;
+    private final Retries retries;
+    private final Sweeps sweeps;
 
     /**
      * A provider on a store, which the caller closes.
@@ -32,11 +40,17 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
      * @throws IllegalArgumentException if the store cannot give growing tokens
      */
     public MandateLockProvider(LeaseStore store) {
+        this(store, RETRY_TIMEOUT);
+    }
+
+    MandateLockProvider(LeaseStore store, Duration retryTimeout) {
         if (!store.guarantees().creationsGrow()) {
             throw new IllegalArgumentException(
                     store.guarantees().store() + " cannot give growing fencing tokens: use another store");
         }
         this.store = store;
+        this.retries = new Retries(store, retryTimeout);
+        this.sweeps = new Sweeps(store);
     }
 
     /**
@@ -57,7 +71,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
-        LockKey key = new LockKey(store, configuration.getName());
+        LockKey key = new LockKey(store, configuration.getName(), retries, sweeps);
         LockTerm.Expiry expiry = LockTerm.Expiry.at(configuration.getLockAtMostUntil());
         if (!key.acquire(expiry.wallTime())) {
             return Optional.empty();
