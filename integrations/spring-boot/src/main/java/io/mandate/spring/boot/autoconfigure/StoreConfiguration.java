@@ -14,12 +14,14 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
@@ -34,9 +36,13 @@ class StoreConfiguration {
 
     @Bean
     LeaseStore mandateStore(
-            StoreProperties properties, ObjectProvider<DataSource> dataSources, ConfigurableListableBeanFactory beans) {
+            StoreProperties properties,
+            ObjectProvider<DataSource> dataSources,
+            ConfigurableListableBeanFactory beans,
+            Environment environment) {
         try {
-            LeaseStore store = open(properties, dataSources, Objects.requireNonNull(beans.getBeanClassLoader()));
+            LeaseStore store =
+                    open(properties, dataSources, environment, Objects.requireNonNull(beans.getBeanClassLoader()));
             for (String dataSource : beans.getBeanNamesForType(DataSource.class, false, false)) {
                 beans.registerDependentBean(dataSource, "mandateStore"); // so that it is closed later
             }
@@ -47,7 +53,11 @@ class StoreConfiguration {
         }
     }
 
-    private LeaseStore open(StoreProperties properties, ObjectProvider<DataSource> dataSources, ClassLoader classes)
+    private LeaseStore open(
+            StoreProperties properties,
+            ObjectProvider<DataSource> dataSources,
+            Environment environment,
+            ClassLoader classes)
             throws IOException {
         String url = properties.url();
         String directory = properties.embedded().dataDir();
@@ -55,7 +65,7 @@ class StoreConfiguration {
             throw new IllegalArgumentException("url and embedded.data-dir name two stores: remove one");
         }
         if (url != null && StringUtils.startsWithIgnoreCase(url, "jdbc:")) {
-            return JdbcStore.open(url, options(properties, null));
+            return JdbcStore.open(url, StoreCredentials.of(url, environment), options(properties, null));
         }
         if (url != null) {
             if (url.matches("(?i)(etcd|http)s?:.*")) {
@@ -69,7 +79,7 @@ class StoreConfiguration {
             embedded = new EmbeddedStore(Path.of(directory), properties.embedded());
             return embedded.connect();
         }
-        return on(dataSources.getIfUnique(), properties);
+        return on(dataSources.getIfUnique(), properties, classes);
     }
 
     private static void requireEtcdClient(ClassLoader classes) {
@@ -83,14 +93,35 @@ class StoreConfiguration {
         }
     }
 
-    private static LeaseStore on(@Nullable DataSource dataSource, StoreProperties properties) {
+    private static LeaseStore on(@Nullable DataSource dataSource, StoreProperties properties, ClassLoader classes) {
         if (dataSource == null) {
             throw new MandateConfigurationException(
                     "Elections need a store, and there is no mandate.store.url and no single or primary DataSource.",
                     "Set mandate.store.url, as to etcd://host:2379 or kubernetes:, or define a"
                             + " DataSource or a LeaseStore. In a test, use @AutoConfigureMandate.");
         }
-        return JdbcStore.on(dataSource, options(properties, properties.jdbc().notifications() ? dataSource : null));
+        DataSource pool = withoutSpringProxies(dataSource);
+        JdbcOptions options = options(properties, properties.jdbc().notifications() ? pool : null);
+        Boolean own = properties.jdbc().ownConnections();
+        if (own == null && ClassUtils.isPresent("org.crac.Resource", classes)) {
+            LOG.warn("store-shares-pool cause=\"a checkpoint of CRaC allows no open connections\" consequence=\"terms"
+                    + " end if the application uses all connections for a TTL\" remedy=\"set"
+                    + " mandate.store.jdbc.own-connections to true, or to false for checkpoints\"");
+            return JdbcStore.borrowing(pool, options);
+        }
+        return Boolean.FALSE.equals(own) ? JdbcStore.borrowing(pool, options) : JdbcStore.on(pool, options);
+    }
+
+    /** Only these two are known to lead where their target does. By name, since Spring JDBC is optional. */
+    private static DataSource withoutSpringProxies(DataSource dataSource) {
+        String type = dataSource.getClass().getName();
+        boolean transparent = type.equals("org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy")
+                || type.equals("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy");
+        return transparent
+                        && new BeanWrapperImpl(dataSource).getPropertyValue("targetDataSource")
+                                instanceof DataSource target
+                ? withoutSpringProxies(target)
+                : dataSource;
     }
 
     private static JdbcOptions options(StoreProperties properties, @Nullable DataSource notifications) {

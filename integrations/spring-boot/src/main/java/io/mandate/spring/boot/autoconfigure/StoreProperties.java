@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -28,13 +29,24 @@ public record StoreProperties(
      *
      * @param table Name of the table, also with its schema.
      * @param replication Whether a failover of the database may lose commits.
-     * @param notifications Whether to hear of changes at once, on PostgreSQL, for one connection of the pool. A
-     *     hand-over then takes milliseconds. A store at a URL always does.
+     * @param notifications Whether to hear of changes at once, on PostgreSQL, for one more connection. A hand-over then
+     *     takes milliseconds. A store at a URL always does.
+     * @param ownConnections Whether the store logs in as the application's pool does, so that the application cannot
+     *     take its connections. Otherwise it borrows from the pool. True unless CRaC is on the class path.
      */
     public record Jdbc(
             @DefaultValue("mandate") String table,
             @DefaultValue("undeclared") Replication replication,
-            @DefaultValue("false") boolean notifications) {}
+            @DefaultValue("false") boolean notifications,
+            @Nullable Boolean ownConnections) {
+        @ConstructorBinding
+        public Jdbc {}
+
+        /** With the default for {@code ownConnections}. */
+        public Jdbc(String table, Replication replication, boolean notifications) {
+            this(table, replication, notifications, null);
+        }
+    }
 
     /**
      * A node within the application.
