@@ -74,7 +74,7 @@ class DriverConnectionsTest {
     @Test
     @Tag("integration")
     void aLoginToASilentServerEnds() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String url = "jdbc:postgresql://127.0.0.1:" + silent.getLocalPort() + "/app?sslmode=disable";
 
             assertThatThrownBy(Login.at(url, new Properties(), Duration.ofMillis(50))::open)
