@@ -121,7 +121,7 @@ public final class EtcdStore implements LeaseStore {
      * Connects to a store, and finds out whether it is a Mandate or an etcd.
      *
      * @throws StoreException if no endpoint answers within 10 s, or the request time-out if that is longer; if all
-     *     refuse connections, already after the request time-out; at once if the store refuses the user
+     *     refuse connections, already after the request time-out; at once if the store refuses the user. A process that is busy with its start waits until it is a minute old
      * @throws IllegalArgumentException if a certificate or a key cannot be used
      */
     public static EtcdStore connect(EtcdOptions options) {
@@ -226,6 +226,7 @@ public final class EtcdStore implements LeaseStore {
     private int askGroups(int group) {
         long beginNanos = System.nanoTime();
         long patienceMillis = Math.max(50, timeoutMillis / endpoints.count());
+        ColdStart coldStart = ColdStart.ofThisProcess();
         for (int asked = 1; ; asked++) {
             Link link = endpoints.current(Endpoints.Lane.KEYS);
             try {
@@ -254,6 +255,9 @@ public final class EtcdStore implements LeaseStore {
                 long waitMillis = why == Status.Code.DEADLINE_EXCEEDED
                         ? Math.max(timeoutMillis, CONNECT_TIMEOUT_MILLIS)
                         : timeoutMillis;
+                if (why == Status.Code.DEADLINE_EXCEEDED && coldStart.goesOn()) {
+                    waitMillis = Math.max(waitMillis, waitedMillis + CONNECT_TIMEOUT_MILLIS / 2);
+                }
                 if (waitedMillis >= waitMillis) {
                     throw new StoreException(
                             "no store answers at " + endpoints.name() + " in " + waitedMillis + " ms (" + why

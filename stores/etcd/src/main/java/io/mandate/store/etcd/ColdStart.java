@@ -1,0 +1,43 @@
+package io.mandate.store.etcd;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Supplier;
+
+/**
+ * Tells whether this process, and not the store, may be the reason why a first connection takes long. A new JVM needs
+ * some seconds of CPU time to load gRPC, which is most of a minute on a starved machine. Confined to one thread.
+ */
+final class ColdStart {
+    private static final Duration AGE_MAX = Duration.ofMinutes(1);
+
+    /** A process that only waits for an answer uses less. */
+    private static final Duration WORK_MIN = Duration.ofMillis(100);
+
+    private final Supplier<Duration> age;
+    private final Supplier<Duration> cpuTime;
+    private Duration cpuTimeBefore = Duration.ZERO;
+
+    ColdStart(Supplier<Duration> age, Supplier<Duration> cpuTime) {
+        this.age = age;
+        this.cpuTime = cpuTime;
+    }
+
+    static ColdStart ofThisProcess() {
+        return new ColdStart(
+                () -> ProcessHandle.current()
+                        .info()
+                        .startInstant()
+                        .map(start -> Duration.between(start, Instant.now()))
+                        .orElse(AGE_MAX),
+                () -> ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO));
+    }
+
+    /** Whether the process is young, and has worked since the last call. */
+    boolean goesOn() {
+        Duration now = cpuTime.get();
+        Duration worked = now.minus(cpuTimeBefore);
+        cpuTimeBefore = now;
+        return worked.compareTo(WORK_MIN) >= 0 && age.get().compareTo(AGE_MAX) < 0;
+    }
+}
