@@ -69,8 +69,6 @@ public abstract class CasStoreConformance implements ConformanceSuite {
     /**
      * As {@link #connect(InetSocketAddress)}, with a timeout for its requests. Unless it is overridden, the test of
      * silent connections is skipped.
-     *
-     * @since 0.2
      */
     protected CasStore connect(InetSocketAddress address, Duration timeout) throws Exception {
         return Assumptions.abort("override connect(InetSocketAddress, Duration) to test silent connections");

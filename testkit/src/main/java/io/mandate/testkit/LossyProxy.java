@@ -54,8 +54,6 @@ public final class LossyProxy implements AutoCloseable {
     /**
      * From now on nothing passes on the connections that are open, and no side learns of their end, as after a firewall
      * has forgotten them. New connections work.
-     *
-     * @since 0.2
      */
     public void silenceConnections() {
         silent.addAll(open);

@@ -99,7 +99,6 @@ public interface LeaseStore extends AutoCloseable {
      * method.
      *
      * @return true if the lease has ended; false if it lives, or if the store ends leases by itself
-     * @since 0.2
      */
     default CompletionStage<Boolean> endIfAbandoned(long leaseId) {
         return CompletableFuture.completedFuture(false);

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A request that has spent most of its timeout waiting is not sent. Under overload every request gets its turn at
  * the last moment, so the store would work on nothing but requests whose answers come too late. A request for a lease
  * is sent for as long as any of its timeout is left.
- *
- * @since 0.2
  */
 public final class RequestSlots {
     /** Requests for leases are never refused: only their timeout bounds how many wait. */

@@ -26,8 +26,6 @@ public interface CasStore extends AutoCloseable {
      * Whether the record of this name is a lease. An adapter that makes requests wait, as for a connection, serves
      * those for leases first and never refuses them because others wait: a renewal that comes too late ends all terms
      * of the process. That holds for a {@link #readAll} if all its records are leases.
-     *
-     * @since 0.2
      */
     static boolean isLease(String name) {
         return name.startsWith("lease/");

@@ -121,7 +121,8 @@ public final class EtcdStore implements LeaseStore {
      * Connects to a store, and finds out whether it is a Mandate or an etcd.
      *
      * @throws StoreException if no endpoint answers within 10 s, or the request time-out if that is longer; if all
-     *     refuse connections, already after the request time-out; at once if the store refuses the user. A process that is busy with its start waits until it is a minute old
+     *     refuse connections, already after the request time-out; at once if the store refuses the user. A process that
+     *     is busy with its start waits until it is a minute old
      * @throws IllegalArgumentException if a certificate or a key cannot be used
      */
     public static EtcdStore connect(EtcdOptions options) {

@@ -57,7 +57,6 @@ public final class JdbcStore {
      * As {@link #open(String, JdbcOptions)}.
      *
      * @param properties for the driver, such as {@code user} and {@code password}; they go before the environment
-     * @since 0.2
      */
     public static LeaseStore open(String url, Properties properties, JdbcOptions options) {
         return new JdbcStoreProvider().open(url, properties, options);
@@ -69,7 +68,6 @@ public final class JdbcStore {
      * uses.
      *
      * @param dataSource stays open when the store is closed
-     * @since 0.2
      */
     public static LeaseStore borrowing(DataSource dataSource, JdbcOptions options) {
         return new EmulatedLeases(records(dataSource, options));
