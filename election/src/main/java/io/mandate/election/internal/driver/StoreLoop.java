@@ -170,7 +170,7 @@ final class StoreLoop {
             }
             on(new SessionEvent.GiveUp());
             LOG.error(
-                    "loop-failed store=\"{}\" consequence=\"its terms end, its candidates campaign again\" cause=\"{}\"",
+                    "loop-failed store=\"{}\" consequence=\"terms end, candidates campaign again\" cause=\"{}\"",
                     leases.guarantees().store(),
                     defect.toString());
         }
