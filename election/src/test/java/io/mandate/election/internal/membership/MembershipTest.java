@@ -172,6 +172,15 @@ class MembershipTest {
     }
 
     @Test
+    void aStoreThatIsSlowerThanTheTimeoutIsReadInTheEnd() {
+        on(new MembershipEvent.Registered(), 0);
+        assertThat(on(new MembershipEvent.Tick(), 1_000)).containsExactly(new MembershipEffect.ReadWorkload(2));
+        assertThat(on(new MembershipEvent.Tick(), 2_400)).isEmpty();
+        assertThat(on(workloadRead(2, view(7, planFor("b"), "b")), 2_400))
+                .containsExactly(new MembershipEffect.Campaign(ALL));
+    }
+
+    @Test
     void aPartitionWhoseWorkReturnedEarlyIsTakenAgainAfterAPause() {
         ownEverything();
         assertThat(on(new MembershipEvent.PartitionReleased(2, true), 1_000)).isEmpty();
