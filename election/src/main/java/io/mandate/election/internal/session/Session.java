@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  *   <tr><td>Idle</td><td>open</td><td>Asking</td><td>grant</td></tr>
  *   <tr><td>Asking</td><td>granted, in time</td><td>Held</td><td>revoke the lease before, if its deadline had passed;
  *       began</td></tr>
- *   <tr><td>Asking</td><td>granted, its deadline passed</td><td>Asking</td><td>revoke; grant after the pause</td></tr>
+ *   <tr><td>Asking</td><td>granted, too late to renew</td><td>Asking</td><td>revoke; grant after the pause</td></tr>
  *   <tr><td>Asking</td><td>failed</td><td>Asking</td><td>grant after the pause since the last one</td></tr>
  *   <tr><td>Asking</td><td>tick, pause over or answer overdue</td><td>Asking</td><td>grant</td></tr>
  *   <tr><td>Held</td><td>renewed</td><td>Held</td><td>extended</td></tr>
@@ -168,7 +168,7 @@ public final class Session {
             Optional<Moment> sent =
                     state instanceof State.Asking asking ? asking.sent.sent(event.attempt()) : Optional.empty();
             Optional<Deadline> deadline = sent.map(when -> Deadline.of(when, event.ttlMillis(), options.driftBound()));
-            if (sent.isEmpty() || deadline.isEmpty() || deadline.get().hasPassed(now)) {
+            if (sent.isEmpty() || deadline.isEmpty() || isTooLate(deadline.get())) {
                 effects.add(new SessionEffect.Revoke(event.leaseId()));
                 return;
             }
@@ -179,6 +179,14 @@ public final class Session {
             become(new State.Held(
                     event.leaseId(), deadline.get(), sent.get(), false, SentRequests.NONE, nextRenewal(sent.get())));
             effects.add(new SessionEffect.Began(event.leaseId(), deadline.get()));
+        }
+
+        /**
+         * A store that takes two thirds of the TTL for a grant would not renew the lease in time. Its keys, renewals
+         * and successor would only lengthen the queue there, in which a fresher grant may wait already.
+         */
+        private boolean isTooLate(Deadline granted) {
+            return granted.remainingNanos(now) <= options.renewalIntervalNanos();
         }
 
         private Moment nextRenewal(Moment renewed) {

@@ -46,6 +46,17 @@ class SessionTest {
     }
 
     @Test
+    void aGrantThatComesTooLateToBeRenewedIsGivenBackForTheFresherOneBehindIt() {
+        on(new SessionEvent.Open(), 0);
+        assertThat(on(new SessionEvent.Tick(), 1_900)).contains(new SessionEffect.Grant(2, TTL_MILLIS));
+        assertThat(on(new SessionEvent.Granted(1, 77, TTL_MILLIS), 2_000))
+                .contains(new SessionEffect.Revoke(77))
+                .noneMatch(SessionEffect.Began.class::isInstance);
+        assertThat(on(new SessionEvent.Granted(2, 78, TTL_MILLIS), 2_010))
+                .contains(new SessionEffect.Began(78, Deadline.of(after(1_900), TTL_MILLIS, DRIFT)));
+    }
+
+    @Test
     void renewalsAreSentAtAThirdOfTheTimeCountedFromTheLastOneThatSucceeded() {
         hold();
         assertThat(on(new SessionEvent.Tick(), 999)).containsExactly(new SessionEffect.WakeAt(after(1_000)));
