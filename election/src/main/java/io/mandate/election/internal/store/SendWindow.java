@@ -69,8 +69,9 @@ public final class SendWindow {
         long targetNanos = Math.min(limits.targetNanosMax, 2 * latency.leastNanos(nanos, now) + limits.queueNanos);
         double fitting = (double) sent.underWay * targetNanos / nanos + 1;
         int grown = Math.max(limits.idleMax, Math.min(size + sent.requests, 2 * Math.max(underWay, sent.underWay)));
-        // One late answer halves it at most: a single request can be late for reasons of its own.
-        size = (int) Math.min(Math.min(limits.max, grown), Math.max(fitting, size / 2.0));
+        // One late answer halves what is in use at most: a single request can be late for reasons of its own.
+        int used = Math.min(size, Math.max(underWay, sent.underWay));
+        size = (int) Math.min(Math.min(limits.max, grown), Math.max(fitting, used / 2.0));
         underWay -= sent.requests;
         failuresInARow = 0;
         lastAnswer = now;

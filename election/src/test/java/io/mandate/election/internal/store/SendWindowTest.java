@@ -1,0 +1,29 @@
+package io.mandate.election.internal.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mandate.election.internal.time.Moment;
+import org.junit.jupiter.api.Test;
+
+class SendWindowTest {
+    private static final long MILLI = 1_000_000;
+
+    private final SendWindow window =
+            new SendWindow(new SendWindow.Limits(100, 100, 1_000, 30 * MILLI, 300 * MILLI), new Latency());
+
+    private static Moment at(long millis) {
+        return new Moment(0, 0).plusNanos(millis * MILLI);
+    }
+
+    @Test
+    void roomThatWasNeverUsedDoesNotSurviveALateAnswer() {
+        window.answered(window.sent(1, at(0)), at(1_500));
+        assertThat(window.room(at(1_500))).isEqualTo(1);
+    }
+
+    @Test
+    void oneLateAnswerHalvesAFullWindowAtMost() {
+        window.answered(window.sent(100, at(0)), at(1_500));
+        assertThat(window.room(at(1_500))).isEqualTo(50);
+    }
+}
