@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Plan.</b> When the members differ from those of the plan, and have been the same for the rebalance delay,
  *       the plan is replaced, by compare-and-set on the version that was read <em>before</em> the members were. So each
  *       plan is made for members that were read after the previous plan was written. All members compute the same plan.
- *       The senior one, which joined first, writes it; the others wait longer, each by its rank, in case it does not.
+ *       The senior one, which joined first, writes it; the others wait longer, each by its rank, in case it does not. A
+ *       member that has lost its lease and is still in the plan first gives the others time to come back too.
  *   <li><b>Own.</b> The member campaigns for the partitions that the plan gives to it, in an election for each. It
  *       resigns from the others, after their work has finished. The next owner queues up meanwhile, and leads when the
  *       key of the previous one is deleted. So a partition never has two owners, however old a member's plan is.
@@ -101,6 +102,11 @@ public final class Membership {
 
     private List<Integer> announcedStandby = List.of();
     private @Nullable Outdated outdated;
+    /** Whether this member has ever lost its registration. */
+    private boolean wasLost;
+    /** When the members that lost their leases together with this one should be back; null if it has lost none. */
+    private @Nullable Moment othersBackAt;
+
     private long attempts;
     /** The request under way; 0 for none. */
     private long awaited;
@@ -162,6 +168,7 @@ public final class Membership {
         @Override
         public void registered(MembershipEvent.Registered event) {
             register(true);
+            othersBackAt = wasLost ? now.plusNanos(options.answerNanosMax()) : null;
             if (state instanceof State.Leaving) {
                 effects.add(new MembershipEffect.AnnounceLeaving());
             }
@@ -171,6 +178,7 @@ public final class Membership {
         @Override
         public void unregistered(MembershipEvent.Unregistered event) {
             register(false);
+            wasLost = true;
         }
 
         @Override
@@ -366,6 +374,10 @@ public final class Membership {
         Moment unchanged = plan.membersSince().plusNanos(delayNanos);
         Moment latest = plan.since().plusNanos(REBALANCE_DELAYS_MAX * delayNanos);
         Moment first = unchanged.nanosSince(latest) < 0 ? unchanged : latest;
+        if (othersBackAt != null && !planned.isEmpty() && othersBackAt.nanosSince(first) > 0) {
+            // After an outage the first member to be back would take all partitions, only to hand them over again.
+            first = othersBackAt;
+        }
         int position = rank < 0 ? RANK_MAX : Math.min(rank, RANK_MAX);
         return first.plusNanos(position * (delayNanos / 2));
     }

@@ -93,6 +93,20 @@ class MembershipTest {
     }
 
     @Test
+    void theFirstMemberToBeBackAfterAnOutageWaitsForTheOthersBeforeItTakesTheirPartitions() {
+        Plan both = planFor("a", "b");
+        on(new MembershipEvent.Registered(), 0);
+        on(workloadRead(1, view(7, both, "a", "b")), 0);
+        on(new MembershipEvent.Unregistered(), 1_000);
+        on(new MembershipEvent.Registered(), 5_000);
+        on(workloadRead(2, view(7, both, "b")), 5_000);
+        assertThat(on(new MembershipEvent.Tick(), 5_999)).isEmpty();
+        assertThat(on(new MembershipEvent.Tick(), 6_000)).containsExactly(new MembershipEffect.ReadWorkload(3));
+        assertThat(on(workloadRead(3, view(7, both, "b")), 6_000))
+                .containsExactly(new MembershipEffect.WritePlan(4, 7, both.next(members("b"))));
+    }
+
+    @Test
     void aPlanIsMadeWhenTheMembersHaveBeenTheSameForTheRebalanceDelay() {
         on(new MembershipEvent.Registered(), 0);
         Plan none = Plan.empty(PARTITIONS);
