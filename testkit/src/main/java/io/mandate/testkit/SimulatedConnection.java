@@ -11,6 +11,7 @@ import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
+import io.mandate.testkit.time.Preemption;
 import io.mandate.testkit.time.VirtualScheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -171,6 +172,7 @@ public final class SimulatedConnection implements LeaseStore {
     }
 
     private <A> CompletionStage<A> ask(Supplier<A> effect) {
+        process.reach(Preemption.Point.EFFECT);
         if (closed) {
             return CompletableFuture.failedFuture(
                     new StoreException("the connection of " + process + " to the simulated store is closed"));

@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  * A process in {@link VirtualTime}: the loop of its elections, and two clocks that may be wrong.
  *
  * <p>While the process is paused, neither its loop nor tasks from {@link #deliver} run, but its clocks do. While its
- * machine is suspended, the monotonic clock stops too, and so do the timers. Tasks are never nested. An exception of a
- * task ends the {@code run…} method of the timeline. Confined to the timeline's thread.
+ * machine is suspended, the monotonic clock stops too, and so do the timers. An exception of a task ends the
+ * {@code run…} method of the timeline. Confined to the timeline's thread.
+ *
+ * <p>A task takes no time, unless a {@link Preemption} stops it in the middle.
  */
 public final class VirtualScheduler implements Scheduler {
     /** The limit of waiting tasks: more are an endless loop. */
@@ -43,7 +45,14 @@ public final class VirtualScheduler implements Scheduler {
     private long suspendedNanos;
     private long suspendedUntilNanos;
     private long wallShiftNanos;
+    private long monotonicShiftNanos;
     private @Nullable ElectionRuntime runtime;
+    private @Nullable Preemption preemption;
+    /** Whether the code that runs now is a task of this process. */
+    private boolean insideTask;
+    /** Whether a task of the loop has begun and not ended, be it stopped. */
+    private boolean loopBusy;
+
     private boolean stepPlanned;
     private boolean insideLoop;
     private boolean closed;
@@ -116,16 +125,26 @@ public final class VirtualScheduler implements Scheduler {
 
     @Override
     public Moment now() {
-        return new Moment(monotonicNanos(), WALL_START_NANOS + (long) (time.nanos() * rate) + wallShiftNanos);
+        reach(Preemption.Point.CLOCK);
+        long monotonicNanos = monotonicNanos();
+        reach(Preemption.Point.CLOCK);
+        long wallNanos = WALL_START_NANOS + (long) (time.nanos() * rate) + wallShiftNanos;
+        reach(Preemption.Point.CLOCK);
+        return new Moment(monotonicNanos, wallNanos);
     }
 
     private long monotonicNanos() {
         long standingNanos = suspendedNanos - Math.max(0, suspendedUntilNanos - time.nanos());
-        return MONOTONIC_START_NANOS + (long) ((time.nanos() - standingNanos) * rate);
+        return MONOTONIC_START_NANOS + (long) ((time.nanos() - standingNanos) * rate) + monotonicShiftNanos;
     }
 
     @Override
     public void execute(Runnable task) {
+        reach(Preemption.Point.EFFECT);
+        enqueue(task);
+    }
+
+    private void enqueue(Runnable task) {
         if (closed) {
             return;
         }
@@ -139,7 +158,8 @@ public final class VirtualScheduler implements Scheduler {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-        return new Wait(delayNanos, task, this::execute);
+        reach(Preemption.Point.EFFECT);
+        return new Wait(delayNanos, task, this::enqueue);
     }
 
     /**
@@ -152,6 +172,7 @@ public final class VirtualScheduler implements Scheduler {
 
     /** Runs a task as {@link #deliver(Runnable)} does, after a delay on the process' monotonic clock. */
     public Timer deliver(long delayNanos, Runnable action) {
+        reach(Preemption.Point.EFFECT);
         return new Wait(delayNanos, action, due -> time.after(0, () -> whenAwake(due)));
     }
 
@@ -161,13 +182,18 @@ public final class VirtualScheduler implements Scheduler {
         }
         if (isStopped()) {
             time.after(awakeAtNanos - time.nanos(), () -> whenAwake(action));
-        } else {
+            return;
+        }
+        insideTask = true;
+        try {
             action.run();
+        } finally {
+            insideTask = false;
         }
     }
 
     private void planStep() {
-        if (!stepPlanned) {
+        if (!stepPlanned && !loopBusy) {
             stepPlanned = true;
             time.after(0, () -> whenAwake(this::step));
         }
@@ -181,10 +207,12 @@ public final class VirtualScheduler implements Scheduler {
             return;
         }
         insideLoop = true;
+        loopBusy = true;
         try {
             next.run();
         } finally {
             insideLoop = false;
+            loopBusy = false;
             if (!ready.isEmpty()) {
                 planStep();
             }
@@ -199,6 +227,49 @@ public final class VirtualScheduler implements Scheduler {
     /** Stops the process for a time, as SIGSTOP or a long garbage collection does. A running task finishes first. */
     public void pause(long nanos) {
         awakeAtNanos = Math.max(awakeAtNanos, time.nanos() + nanos);
+    }
+
+    /** Calls a preemption at every point in the middle of this process' tasks, in place of the one before. */
+    public void preemptBy(Preemption next) {
+        preemption = next;
+    }
+
+    /**
+     * Calls the preemption, if a task of this process is running. For a simulated resource, before it takes a request.
+     */
+    public void reach(Preemption.Point point) {
+        if (insideTask && preemption != null) {
+            // What the preemption itself does is no part of the task.
+            insideTask = false;
+            try {
+                preemption.at(point);
+            } finally {
+                insideTask = true;
+            }
+        }
+    }
+
+    /**
+     * Pauses the process in the middle of a task, and returns when it runs again. All else goes on meanwhile. If
+     * another task is stopped meanwhile for longer, this one waits for it. Only a {@link Preemption} may call this.
+     */
+    public void pauseHere(long nanos) {
+        pause(nanos);
+        stallHere(nanos);
+    }
+
+    /**
+     * As {@link #pauseHere}, but stops only the thread of the present task: the process' other threads go on. They do
+     * not wait for a lock that the task holds, because all run on the timeline's thread.
+     */
+    public void stallHere(long nanos) {
+        boolean onLoop = insideLoop;
+        insideLoop = false;
+        time.passWithinEvent(time.nanos() + nanos);
+        while (time.nanos() < awakeAtNanos) {
+            time.passWithinEvent(awakeAtNanos);
+        }
+        insideLoop = onLoop;
     }
 
     /** Suspends the machine for a time: the process and its monotonic clock stop. */
@@ -224,6 +295,14 @@ public final class VirtualScheduler implements Scheduler {
     /** Sets the wall clock back, as an operator or a time service may. */
     public void setWallBack(long nanos) {
         wallShiftNanos -= nanos;
+    }
+
+    /**
+     * Lets the monotonic clock jump forward, as on a virtual machine that has moved. Timers that wait already are late
+     * by that much at most.
+     */
+    public void setMonotonicForward(long nanos) {
+        monotonicShiftNanos += nanos;
     }
 
     /** Ends the process, as SIGKILL does. */

@@ -4,11 +4,13 @@ import io.mandate.election.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timeline of a simulation. Its events happen in one thread and in a fixed order: by time, and those of the same
- * time in the order in which they were planned. Time begins at 0 and passes only in the {@code run…} methods. Confined
- * to one thread.
+ * time in the order in which they were planned. Time begins at 0 and passes only in the {@code run…} methods, which
+ * return later than asked if a task is paused at their end ({@link VirtualScheduler#pauseHere}). Confined to one
+ * thread.
  *
  * <p>This is the true time. The processes of the simulation only know their own clocks: {@link VirtualScheduler#now}.
  */
@@ -47,7 +49,10 @@ public final class VirtualTime {
     private long nowNanos;
     private long numbers;
     private int atOnce;
-    private boolean running;
+    /** What the present {@code run…} method waits for; null if none runs. */
+    private @Nullable BooleanSupplier awaited;
+    /** What an event threw while a task was paused: the task must not catch it. */
+    private @Nullable Throwable thrownMeanwhile;
 
     /** The present time, in nanoseconds since the beginning. */
     public long nanos() {
@@ -96,7 +101,7 @@ public final class VirtualTime {
         if (run(lastNanos, condition)) {
             return true;
         }
-        nowNanos = lastNanos;
+        nowNanos = Math.max(nowNanos, lastNanos);
         return false;
     }
 
@@ -112,35 +117,65 @@ public final class VirtualTime {
         if (events.isEmpty()) {
             return true;
         }
-        nowNanos = lastNanos;
+        nowNanos = Math.max(nowNanos, lastNanos);
         return false;
     }
 
     private boolean run(long lastNanos, BooleanSupplier condition) {
-        if (running) {
+        if (awaited != null) {
             throw new IllegalStateException("time is passing already: an event may plan events, but must not run them");
         }
-        running = true;
+        awaited = condition;
         try {
             while (!events.isEmpty() && events.first().timeNanos <= lastNanos) {
                 happen(events.pollFirst());
+                rethrow();
                 if (condition.getAsBoolean()) {
                     return true;
                 }
             }
             return false;
         } finally {
-            running = false;
+            awaited = null;
+            thrownMeanwhile = null;
+        }
+    }
+
+    /**
+     * Runs the events before a time from within an event, which goes on at that time, before the others of that time.
+     */
+    void passWithinEvent(long untilNanos) {
+        BooleanSupplier condition = awaited;
+        if (condition == null) {
+            throw new IllegalStateException("no task is running that could be stopped: call this from a Preemption");
+        }
+        try {
+            while (thrownMeanwhile == null && !events.isEmpty() && events.first().timeNanos < untilNanos) {
+                happen(events.pollFirst());
+                // It cannot end the run here, but may check invariants.
+                boolean unused = condition.getAsBoolean();
+            }
+        } catch (RuntimeException | Error thrown) {
+            thrownMeanwhile = thrown;
+        }
+        nowNanos = Math.max(nowNanos, untilNanos);
+    }
+
+    private void rethrow() {
+        if (thrownMeanwhile instanceof RuntimeException thrown) {
+            throw thrown;
+        } else if (thrownMeanwhile instanceof Error thrown) {
+            throw thrown;
         }
     }
 
     private void happen(Event event) {
-        atOnce = event.timeNanos == nowNanos ? atOnce + 1 : 0;
+        atOnce = event.timeNanos <= nowNanos ? atOnce + 1 : 0;
         if (atOnce > EVENTS_AT_ONCE_MAX) {
             throw new IllegalStateException(EVENTS_AT_ONCE_MAX + " events happened at " + nowNanos / 1_000_000
                     + " ms without any time passing: events cause each other endlessly");
         }
-        nowNanos = event.timeNanos;
+        nowNanos = Math.max(nowNanos, event.timeNanos);
         event.action.run();
     }
 }
