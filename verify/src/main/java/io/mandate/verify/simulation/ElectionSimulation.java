@@ -8,17 +8,21 @@ import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates one election: a few hosts campaign again and again, while processes, clocks, the network and the store
- * fail. Then all faults end and there must be leaders again and again. At the end all hosts leave, and the store must
- * be empty.
+ * Simulates elections: a few hosts campaign in each of them again and again, while processes, clocks, the network and
+ * the store fail, also in the middle of a task ({@link Preemptions}). Then all faults end and there must be leaders
+ * again and again. At the end all hosts leave, and the store must be empty.
  *
  * <p>The invariants are checked against the content of the store at each event that could violate them:
  *
@@ -31,21 +35,25 @@ import org.jspecify.annotations.Nullable;
  *   <li>E6: no callback runs on the loop; each term's begin and end are reported once and in order.
  *   <li>E7: while work runs in a term that is not over, its key is in the store, even after a request to resign.
  *   <li>E8: a candidate that lost its term campaigns again by itself: after all faults have ended there are leaders.
+ *   <li>E9: no two terms of an election are valid at one instant: see {@link TermWitness}.
+ *   <li>Exception: see {@link Violations}.
  * </ul>
  */
 public final class ElectionSimulation {
-    static final String ELECTION = "billing";
     static final long MILLI = 1_000_000;
     static final Duration TTL = Duration.ofSeconds(1);
     static final double DRIFT_BOUND = 0.02;
-    /** Gives about twenty writes for each seed. */
+    /** Gives about fifteen writes for each seed. */
     private static final int CHECKS_PER_WRITE = 8;
 
-    private static final Duration FAULTY = Duration.ofSeconds(15);
+    private static final Duration FAULTY = Duration.ofSeconds(10);
     /** At most: few violations are found without faults, so this phase ends when some host must have led twice. */
     private static final Duration HEALED = Duration.ofSeconds(60);
 
     private static final Duration LEAVING = Duration.ofSeconds(30);
+
+    /** Tokens are unique within an election only. */
+    private record Key(String election, long token) {}
 
     private final SplittableRandom random;
     private final PlantedElectionFault planted;
@@ -54,8 +62,12 @@ public final class ElectionSimulation {
     private final SimulatedStore store;
     private final SimulatedLeases leases;
     private final List<SimulatedHost> hosts = new ArrayList<>();
-    private final Set<Long> tokens = new HashSet<>();
-    private final Set<Long> deletedByOperator = new HashSet<>();
+    private final List<String> elections;
+    private final Map<String, Set<Long>> tokens = new HashMap<>();
+    private final Set<Key> deletedByOperator = new HashSet<>();
+    private final Violations violations;
+    private final Preemptions preemptions;
+    private final TermWitness witness;
     private final GuardedWrites writes;
     /**
      * A machine that is suspended while its wall clock is set back by the same time can notice neither. No invariant
@@ -64,12 +76,16 @@ public final class ElectionSimulation {
     private final boolean suspends;
 
     private boolean faulty = true;
-    private @Nullable String violation;
     private long acts;
 
     /** @param seed determines all events */
     public ElectionSimulation(long seed, SimulatedLeases.Kind leases, PlantedElectionFault planted) {
         this(seed, leases, planted, Trace.OFF);
+    }
+
+    /** On a store with leases, without a planted fault. */
+    ElectionSimulation(long seed) {
+        this(seed, SimulatedLeases.Kind.STORE, PlantedElectionFault.NONE);
     }
 
     /** @param trace receives a line for each event */
@@ -81,28 +97,44 @@ public final class ElectionSimulation {
         this.store = new SimulatedStore(time, random.nextLong());
         this.leases = leases.in(store, time, planted);
         this.writes = new GuardedWrites(time, random.split(), CHECKS_PER_WRITE, planted.guard(), this::violated);
+        this.elections =
+                IntStream.range(0, randomElections()).mapToObj(i -> "job-" + i).toList();
+        this.violations = new Violations(this.trace);
+        Preemptions.Clocks clocks = suspends ? Preemptions.Clocks.SUSPENDED : Preemptions.Clocks.SET_BACK;
+        this.preemptions =
+                new Preemptions(random.split(), this.trace, TTL, clocks, leases == SimulatedLeases.Kind.STORE);
+        this.witness = new TermWitness(violations, preemptions, this::isDeletedByOperator);
+    }
+
+    /** Each costs as much as the first, so most seeds have few. */
+    private int randomElections() {
+        return random.nextInt(64) == 0 ? random.nextInt(4, 17) : random.nextInt(3) == 0 ? random.nextInt(2, 4) : 1;
     }
 
     /**
      * The result of a run.
      *
-     * @param violation the first violated invariant, and when; null for none
-     * @param terms terms that began
      * @param acts steps of work that found time left in their term
      * @param writes results of the writes that followed such steps
      */
-    record Result(@Nullable String violation, int terms, long acts, GuardedWrites.Counts writes) {}
+    record Result(Outcome outcome, long acts, GuardedWrites.Counts writes) {
+        @Nullable
+        String violation() {
+            return outcome.violation();
+        }
+    }
 
     /** Runs all phases. */
     Result run() {
         try (writes) {
-            simulate();
+            violations.watch(this::simulate);
         }
-        return new Result(violation, tokens.size(), acts, writes.counts());
+        Outcome outcome = new Outcome(violations.all(), witness.terms(), preemptions.pauses(), preemptions.jumps());
+        return new Result(outcome, acts, writes.counts());
     }
 
     private void simulate() {
-        StoreFaults faults = randomFaults();
+        StoreFaults faults = randomFaults(random);
         trace.event("store", "%s", faults);
         store.faults(faults);
         int count = random.nextInt(2, 5);
@@ -115,39 +147,66 @@ public final class ElectionSimulation {
             time.after(nanosUpTo(2_000), host::join);
         }
         time.after(nanosUpTo(1_000), this::injectFault);
+        preemptions.enable(random.nextInt(4) > 0);
         time.runFor(FAULTY);
         trace.event("all", "no more faults");
         faulty = false;
+        preemptions.enable(false);
         store.faults(StoreFaults.NONE);
+        awaitLeaders();
+        leave();
+    }
+
+    private void awaitLeaders() {
         // One more than there are hosts: one of them has campaigned again after its term.
-        int termsEnough = tokens.size() + hosts.size() + 1;
-        if (!time.runUntil(() -> tokens.size() >= termsEnough, HEALED)) {
-            violated("E8: only " + (hosts.size() + 1 + tokens.size() - termsEnough) + " terms have begun in the "
-                    + HEALED + " since all faults ended");
+        int termsEnough = hosts.size() + 1;
+        int[] before =
+                elections.stream().mapToInt(election -> tokens(election).size()).toArray();
+        long endNanos = time.nanos() + HEALED.toNanos();
+        for (int i = 0; i < before.length; i++) {
+            Set<Long> begun = tokens(elections.get(i));
+            int size = before[i] + termsEnough;
+            if (!time.runUntil(() -> begun.size() >= size, Duration.ofNanos(endNanos - time.nanos()))) {
+                violated("E8: only " + (begun.size() - before[i]) + " terms of " + elections.get(i)
+                        + " have begun in the " + HEALED + " since all faults ended");
+            }
         }
+    }
+
+    private void leave() {
         trace.event("all", "leave");
         hosts.forEach(SimulatedHost::leave);
         time.runFor(LEAVING);
-        hosts.forEach(SimulatedHost::checkLeft);
-        leases.awaitExpiry(ELECTION + "/");
-        List<Entry> left = leases.entries(ELECTION + "/");
+        hosts.forEach(host -> host.candidates().forEach(SimulatedCandidate::checkLeft));
+        leases.awaitExpiry(elections.stream().map(election -> election + "/").toList());
+        List<Entry> left = entries();
         if (!left.isEmpty() || !store.leases().isEmpty()) {
             violated("E7: all hosts have left, but the store still has " + left + ", leases " + store.leases());
         }
     }
 
+    private List<Entry> entries() {
+        return elections.stream()
+                .flatMap(election -> leases.entries(election + "/").stream())
+                .toList();
+    }
+
+    private Set<Long> tokens(String election) {
+        return tokens.computeIfAbsent(election, first -> new HashSet<>());
+    }
+
     /** Each kind of fault is on or off, at a random rate: in the absence of some faults, others reach further. */
-    private StoreFaults randomFaults() {
+    static StoreFaults randomFaults(RandomGenerator random) {
         StoreFaults faults = StoreFaults.NONE
-                .withLatency(nanosUpTo(random.nextInt(3) == 0 ? 240 : 20))
-                .withTimeout(nanosUpTo(2_000) + 200 * MILLI);
-        faults = random.nextBoolean() ? faults.withSlow(random.nextDouble(0.2), nanosUpTo(1_500)) : faults;
+                .withLatency(nanosUpTo(random, random.nextInt(3) == 0 ? 240 : 20))
+                .withTimeout(nanosUpTo(random, 2_000) + 200 * MILLI);
+        faults = random.nextBoolean() ? faults.withSlow(random.nextDouble(0.2), nanosUpTo(random, 1_500)) : faults;
         faults = random.nextBoolean() ? faults.withLost(random.nextDouble(0.1), random.nextDouble(0.1)) : faults;
         faults = random.nextBoolean()
-                ? faults.withLate(random.nextDouble(0.05), random.nextDouble(), nanosUpTo(8_000))
+                ? faults.withLate(random.nextDouble(0.05), random.nextDouble(), nanosUpTo(random, 8_000))
                 : faults;
         faults = random.nextBoolean() ? faults.withWatchCallsLost(random.nextDouble(0.5)) : faults;
-        return random.nextBoolean() ? faults.withExpiryLate(nanosUpTo(500)) : faults;
+        return random.nextBoolean() ? faults.withExpiryLate(nanosUpTo(random, 500)) : faults;
     }
 
     private void injectFault() {
@@ -179,7 +238,7 @@ public final class ElectionSimulation {
             }
             case 10 -> revoke();
             case 11 -> delete();
-            case 12 -> host.resign();
+            case 12 -> host.resign(random.nextInt(elections.size()));
             default -> {
                 // No fault this time.
             }
@@ -188,34 +247,64 @@ public final class ElectionSimulation {
     }
 
     private void revoke() {
-        List<Entry> entries = leases.entries(ELECTION + "/");
+        List<Entry> entries = entries();
         if (!entries.isEmpty() && random.nextInt(3) == 0) {
             long lease = entries.get(random.nextInt(entries.size())).leaseId();
             entries.stream()
                     .filter(entry -> entry.leaseId() == lease)
-                    .forEach(entry -> deletedByOperator.add(entry.creation()));
+                    .forEach(entry -> deletedByOperator.add(keyOf(entry)));
             trace.event("operator", "revokes lease=%d", lease);
             leases.revoke(lease);
         }
     }
 
     private void delete() {
-        List<Entry> entries = leases.entries(ELECTION + "/");
+        List<Entry> entries = entries();
         if (!entries.isEmpty() && random.nextInt(3) == 0) {
             Entry entry = entries.get(random.nextInt(entries.size()));
-            deletedByOperator.add(entry.creation());
+            deletedByOperator.add(keyOf(entry));
             trace.event("operator", "deletes the key of %s, token %d", entry.value(), entry.creation());
             leases.delete(entry);
         }
     }
 
-    long nanosUpTo(long millis) {
+    private static Key keyOf(Entry entry) {
+        return new Key(entry.key().substring(0, entry.key().indexOf('/')), entry.creation());
+    }
+
+    private boolean isDeletedByOperator(Term term) {
+        return deletedByOperator.contains(new Key(term.election(), term.token()));
+    }
+
+    private long nanosUpTo(long millis) {
+        return nanosUpTo(random, millis);
+    }
+
+    static long nanosUpTo(RandomGenerator random, long millis) {
         return random.nextLong(millis * MILLI + 1);
     }
 
     /** Long terms meet more faults; without faults, short ones show sooner that all go on. */
     long workMillisMax() {
         return faulty ? 3_000 : 300;
+    }
+
+    /** The leaders of all elections together do as many steps as that of a single one. */
+    long stepMillisMax() {
+        return Math.min(300, 60L * elections.size());
+    }
+
+    /** Histories decide nothing, so one is enough. */
+    int historyLength(String election) {
+        return election.equals(elections.get(0)) ? 4 : 0;
+    }
+
+    List<String> elections() {
+        return elections;
+    }
+
+    Preemptions preemptions() {
+        return preemptions;
     }
 
     PlantedElectionFault planted() {
@@ -239,37 +328,45 @@ public final class ElectionSimulation {
     }
 
     /** Checks a term that has begun on a host. */
-    void began(SimulatedHost host, Term term) {
+    void began(VirtualScheduler host, Term term) {
         long token = term.token();
-        trace.event(host, "LEADS, token %d", token);
-        if (!tokens.add(token)) {
+        trace.event(host, "LEADS %s, token %d", term.election(), token);
+        if (!tokens(term.election()).add(token)) {
             violated("E1: a second term, of " + host + ", has token " + token);
         }
-        boolean first = leases.entries(ELECTION + "/").stream()
+        boolean first = leases.entries(term.election() + "/").stream()
                 .findFirst()
                 .map(entry -> entry.creation() == token)
                 .orElse(false);
-        if (!first && !deletedByOperator.contains(token) && !term.remaining().isZero()) {
-            violated("E1: " + host + " leads with token " + token + ", but its key is not the first in the queue");
+        if (witness.began(host, term) && !first && !isDeletedByOperator(term)) {
+            violated("E1: " + term + " begins, but its key is not the first in the queue");
         }
     }
 
-    /** Checks a step of work that a host does because its term has time left. */
-    void acts(SimulatedHost host, Term term) {
+    /**
+     * Checks a step of work that a host does because its term had time left.
+     *
+     * @param askedNanos when the work asked the term. If it was paused since, the answer may be out of date: only the
+     *     guard helps then
+     */
+    void acts(VirtualScheduler host, Term term, long askedNanos) {
         acts++;
-        long token = term.token();
-        boolean there = leases.entries(ELECTION + "/").stream().anyMatch(entry -> entry.creation() == token);
-        if (!there && !deletedByOperator.contains(token)) {
-            String invariant = term.resignRequested().isDone() ? "E7: " : "E3: ";
-            violated(invariant + host + " works in term " + token + ", whose key is no longer in the store");
+        if (askedNanos == time.nanos() || witness.isValid(host, term)) {
+            witness.foundValid(term);
+            boolean there =
+                    leases.entries(term.election() + "/").stream().anyMatch(entry -> entry.creation() == term.token());
+            if (!there && !isDeletedByOperator(term)) {
+                String invariant = term.resignRequested().isDone() ? "E7: " : "E3: ";
+                violated(invariant + host + " works in " + term + ", whose key is no longer in the store");
+            }
         }
-        writes.maybeWrite(host, ELECTION, term);
+        // One resource: writes overtake each other more often than on many.
+        if (term.election().equals(elections.get(0))) {
+            writes.maybeWrite(host, term.election(), term);
+        }
     }
 
     void violated(String what) {
-        trace.event("all", "VIOLATED %s", what);
-        if (violation == null) {
-            violation = "at " + time.nanos() / MILLI + " ms: " + what;
-        }
+        violations.add(what);
     }
 }

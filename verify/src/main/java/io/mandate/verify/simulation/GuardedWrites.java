@@ -1,6 +1,7 @@
 package io.mandate.verify.simulation;
 
 import io.mandate.election.Term;
+import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.StoppedTerm;
 import io.mandate.testkit.time.VirtualTime;
@@ -230,12 +231,21 @@ final class GuardedWrites implements AutoCloseable {
                     violated(write + " was refused although no larger token had written");
                 }
             } catch (GuardedLedger.ProcessDied dead) {
-                deaths++;
-                // The restarted process has a guard of its own.
-                writers.remove(write.process);
+                died(write);
             } catch (Exception failed) {
-                throw new AssertionError(write.toString(), failed);
+                // To a guard, a death in its commit is a commit that has failed.
+                if (!(failed instanceof OutcomeUnknownException
+                        && failed.getCause() instanceof GuardedLedger.ProcessDied)) {
+                    throw new AssertionError(write.toString(), failed);
+                }
+                died(write);
             }
+        }
+
+        private void died(Write write) {
+            deaths++;
+            // The restarted process has a guard of its own.
+            writers.remove(write.process);
         }
 
         private List<GuardedLedger.Entry> entries() {

@@ -8,14 +8,15 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.EmulatedLeases;
-import io.mandate.testkit.SimulatedConnection;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.StoreFaults;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -34,10 +35,9 @@ final class HostLeases implements SimulatedLeases {
     private final boolean forgetful;
     private final boolean hasty;
     private final EmulatedLeases operator;
-    /** What the operator saw last, of which prefix, and at which revision of the store. */
-    private List<Entry> seen = List.of();
+    /** What the operator saw of each prefix, at one revision of the store. */
+    private final Map<String, List<Entry>> seen = new HashMap<>();
 
-    private String seenPrefix = "";
     private long seenRevision = -1;
 
     HostLeases(SimulatedStore store, VirtualTime time, PlantedElectionFault planted) {
@@ -50,7 +50,7 @@ final class HostLeases implements SimulatedLeases {
     }
 
     @Override
-    public LeaseStore client(SimulatedConnection connection, VirtualScheduler process, double driftBound, long seed) {
+    public LeaseStore client(LeaseStore connection, VirtualScheduler process, double driftBound, long seed) {
         VirtualScheduler observer = hasty ? new VirtualScheduler(time, process + " in haste", 2) : process;
         return observer.emulatedLeases(new RecordsInKeys(connection, forgetful), driftBound, seed);
     }
@@ -58,35 +58,41 @@ final class HostLeases implements SimulatedLeases {
     /** For the operator, only the records decide: he looks again when one has changed. */
     @Override
     public List<Entry> entries(String prefix) {
-        long revision = store.revision();
-        if (revision != seenRevision || !prefix.equals(seenPrefix)) {
-            seen = operator.list(prefix, LeaseStore.LIST_MAX)
-                    .toCompletableFuture()
-                    .join();
-            seenPrefix = prefix;
-            seenRevision = revision;
+        if (store.revision() != seenRevision) {
+            seen.clear();
+            seenRevision = store.revision();
         }
-        return seen;
+        return seen.computeIfAbsent(prefix, unseen -> atOnce(operator.list(prefix, LeaseStore.LIST_MAX)));
+    }
+
+    private static <A> A atOnce(CompletionStage<A> answer) {
+        if (!answer.toCompletableFuture().isDone()) {
+            throw new AssertionError("the operator would wait for ever, because his clock stands still");
+        }
+        return answer.toCompletableFuture().join();
     }
 
     @Override
     public void revoke(long leaseId) {
-        operator.revoke(leaseId).toCompletableFuture().join();
+        atOnce(operator.revoke(leaseId));
     }
 
     @Override
     public void delete(Entry entry) {
-        operator.delete(entry.key(), entry.creation()).toCompletableFuture().join();
+        atOnce(operator.delete(entry.key(), entry.creation()));
     }
 
     /** Nobody ends a lease that nobody looks at, so another client looks. */
     @Override
-    public void awaitExpiry(String prefix) {
+    public void awaitExpiry(List<String> prefixes) {
         store.faults(StoreFaults.NONE);
         VirtualScheduler process = new VirtualScheduler(time, "the last");
         LeaseStore observer = client(store.client(process), process, 0, 0);
         for (Duration passed = Duration.ZERO; passed.compareTo(EXPIRY_MAX) < 0; passed = passed.plus(LOOK)) {
-            observer.list(prefix, LeaseStore.LIST_MAX);
+            if (prefixes.stream().allMatch(prefix -> entries(prefix).isEmpty())) {
+                return;
+            }
+            prefixes.forEach(prefix -> observer.list(prefix, LeaseStore.LIST_MAX));
             time.runFor(LOOK);
         }
     }

@@ -24,17 +24,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates a partitioned workload: members join, leave, die, pause and are drained, while the network and the store
- * fail. Then all faults end, and within {@link #CONVERGENCE} each partition must be owned as planned. Some seeds
- * restart all members, one after another, before the first fault. At the end all members leave, and the store must be
- * empty.
+ * fail, also in the middle of a task ({@link Preemptions}). Then all faults end, and within {@link #CONVERGENCE} each
+ * partition must be owned as planned. Some seeds restart all members, one after another, before the first fault. At the
+ * end all members leave, and the store must be empty.
  *
  * <p>The invariants are checked against the content of the store, and those of guards against the partitions'
  * resources:
  *
  * <ul>
  *   <li>E2: see {@link GuardedWrites}; the first partitions have a resource each.
+ *   <li>E9: no two terms of a partition are valid at one instant: see {@link TermWitness}.
+ *   <li>Exception: see {@link Violations}.
  *   <li>P1: while an owner has time left, its key is the first in the partition's queue. A term that begins with time
- *       left has a larger token than all before, and no other term of the partition has time left.
+ *       left has a larger token than all before.
  *   <li>P2: see {@link PlanWitness}, after each event.
  *   <li>P3: when a term begins, the work of the term before has returned, or that term was lost, or its drain was
  *       overdue.
@@ -74,11 +76,15 @@ public final class PartitionSimulation {
     private static final Duration STEP = Duration.ofMillis(50);
     private static final int PROCESSES_MAX = 20;
 
+    /** One in so many seeds has many members and partitions, and costs as much as several others. */
+    private static final int SEEDS_PER_LARGE = 8;
+
     private final SplittableRandom random;
     private final PlantedPartitionFault planted;
     private final VirtualTime time = new VirtualTime();
     private final Trace trace;
     private final SimulatedStore store;
+    private final boolean large;
     private final int partitions;
     private final PlanWitness witness;
     private final PartitionAdmin operator;
@@ -89,10 +95,12 @@ public final class PartitionSimulation {
     private final Set<Long> tokens = new HashSet<>();
     private final long[] largestTokens;
     private final GuardedWrites writes;
+    private final Violations violations;
+    private final Preemptions preemptions;
+    private final TermWitness terms;
     private final TreeMap<String, Long> fired = new TreeMap<>();
     private boolean calm = true;
     private int processes;
-    private @Nullable String violation;
     private long acts;
     private long requests;
     private long convergedMillis;
@@ -109,9 +117,14 @@ public final class PartitionSimulation {
         this.planted = planted;
         this.trace = new Trace(time, trace);
         this.store = new SimulatedStore(time, random.nextLong());
-        this.partitions = random.nextInt(1, 41);
+        this.large = random.nextInt(SEEDS_PER_LARGE) == 0;
+        this.partitions = random.nextInt(1, large ? 41 : 13);
         this.largestTokens = new long[partitions];
         this.writes = new GuardedWrites(time, random.split(), CHECKS_PER_WRITE, planted.guard(), this::violated);
+        this.violations = new Violations(this.trace);
+        Preemptions.Clocks clocks = random.nextBoolean() ? Preemptions.Clocks.SUSPENDED : Preemptions.Clocks.FORWARD;
+        this.preemptions = new Preemptions(random.split(), this.trace, TTL, clocks, true);
+        this.terms = new TermWitness(violations, preemptions, term -> false);
         this.equalMembers = random.nextInt(8) == 0;
         VirtualScheduler console = new VirtualScheduler(time, "operator");
         this.witness = new PlanWitness(store, store.client(console), partitions);
@@ -121,8 +134,6 @@ public final class PartitionSimulation {
     /**
      * The result of a run.
      *
-     * @param violation the first violated invariant, and when; null for none
-     * @param terms terms that began
      * @param plans plans that were written
      * @param moves partitions that a plan took from an owner
      * @param acts steps of work that found time left in their term
@@ -132,25 +143,28 @@ public final class PartitionSimulation {
      * @param fired how often each kind of fault or change happened
      */
     record Result(
-            @Nullable String violation,
-            int terms,
+            Outcome outcome,
             int plans,
             int moves,
             long acts,
             GuardedWrites.Counts writes,
             long requests,
             long convergedMillis,
-            TreeMap<String, Long> fired) {}
+            TreeMap<String, Long> fired) {
+        @Nullable
+        String violation() {
+            return outcome.violation();
+        }
+    }
 
     /** Runs all phases, or to the first violation. */
     Result run() {
         try (writes) {
-            simulate();
+            violations.watch(this::simulate);
         }
         fired.merge("work that failed", worksThatFailed, Long::sum);
         return new Result(
-                violation,
-                tokens.size(),
+                new Outcome(violations.all(), tokens.size(), preemptions.pauses(), preemptions.jumps()),
                 witness.plans(),
                 witness.moves(),
                 acts,
@@ -161,7 +175,7 @@ public final class PartitionSimulation {
     }
 
     private void simulate() {
-        int count = random.nextInt(2, 9);
+        int count = random.nextInt(2, large ? 9 : 5);
         for (int i = 0; i < count; i++) {
             SimulatedMember.Traits traits = randomTraits(i);
             time.after(nanosUpTo(1_500), () -> join(traits));
@@ -176,6 +190,7 @@ public final class PartitionSimulation {
         trace.event("store", "%s", faults);
         store.faults(faults);
         time.after(1_000 * MILLI, this::injectFault);
+        preemptions.enable(random.nextInt(4) > 0);
         pass(FAULTY, () -> false);
         heal();
         converge("all faults have ended");
@@ -186,7 +201,7 @@ public final class PartitionSimulation {
     /** Lets time pass until a condition holds or an invariant is violated, which is checked after each event. */
     private boolean pass(Duration bound, BooleanSupplier until) {
         long endNanos = time.nanos() + bound.toNanos();
-        while (violation == null && time.nanos() < endNanos) {
+        while (!violations.any() && time.nanos() < endNanos) {
             time.runUntil(this::isViolated, STEP);
             if (until.getAsBoolean()) {
                 return true;
@@ -197,12 +212,13 @@ public final class PartitionSimulation {
 
     private boolean isViolated() {
         witness.check().ifPresent(this::violated);
-        return violation != null;
+        return violations.any();
     }
 
     private void heal() {
         trace.event("all", "no more faults");
         calm = true;
+        preemptions.enable(false);
         store.faults(StoreFaults.NONE);
         pass(HEALING, () -> false);
         operator.resume();
@@ -223,9 +239,9 @@ public final class PartitionSimulation {
 
     private void steady() {
         long version = witness.planVersion();
-        int terms = tokens.size();
+        int begun = tokens.size();
         pass(STEADY, () -> false);
-        if (violation == null && (version != witness.planVersion() || terms != tokens.size())) {
+        if (!violations.any() && (version != witness.planVersion() || begun != tokens.size())) {
             violated("Convergence: every partition is owned as planned, but another plan or term has followed");
         }
     }
@@ -235,7 +251,7 @@ public final class PartitionSimulation {
         for (SimulatedMember member : living()) {
             member.leave();
             if (!pass(LEAVING, member::hasLeft)) {
-                violated(member + " has not left " + LEAVING + " after it was closed");
+                violated("E7: " + member + " has not left " + LEAVING + " after it was closed");
                 return;
             }
             join(member.traits());
@@ -259,7 +275,7 @@ public final class PartitionSimulation {
                 .filter(entry -> !entry.key().equals(PLAN) && !entry.key().equals(SETTINGS))
                 .toList();
         if (!empty || !left.isEmpty() || !store.leases().isEmpty()) {
-            violated("all members were closed, but the store still has " + left + ", leases " + store.leases());
+            violated("E7: all members were closed, but the store still has " + left + ", leases " + store.leases());
         }
     }
 
@@ -388,7 +404,8 @@ public final class PartitionSimulation {
     }
 
     private void kill(SimulatedMember member) {
-        if (!member.isDead() && !member.hasLeft() && living().size() > 1) {
+        // The rest of a task that is stopped would run after the death.
+        if (!member.hasLeft() && !preemptions.holds(member.process()) && living().size() > 1) {
             fired("kills");
             member.kill();
         }
@@ -423,8 +440,8 @@ public final class PartitionSimulation {
         trace.event("operator", "request %d, about %s", what, member);
         switch (what) {
             case 0 -> {
-                member.share().drain();
-                time.after(nanosUpTo(2_000), member.share()::undrain);
+                member.process().deliver(member.share()::drain);
+                member.process().deliver(nanosUpTo(2_000), member.share()::undrain);
             }
             case 1 -> operator.drain(member.name());
             case 2 -> operator.undrain(member.name());
@@ -463,6 +480,10 @@ public final class PartitionSimulation {
         return store;
     }
 
+    Preemptions preemptions() {
+        return preemptions;
+    }
+
     int partitions() {
         return partitions;
     }
@@ -486,7 +507,7 @@ public final class PartitionSimulation {
         if (!tokens.add(token)) {
             violated("P1: a second term has the token of " + work);
         }
-        if (work.term.remaining().isZero()) {
+        if (!terms.began(work.member().process(), work.term)) {
             return;
         }
         if (token < largestTokens[work.partition]) {
@@ -496,9 +517,6 @@ public final class PartitionSimulation {
         for (SimulatedMember member : members) {
             SimulatedMember.Work other = member.works.get(work.partition);
             if (other != null && !member.isDead()) {
-                if (!other.term.remaining().isZero()) {
-                    violated("P1: " + work + " begins while " + other + " has time left");
-                }
                 // The reason why a term ended is reported a little later.
                 time.after(100 * MILLI, () -> requireLost(work, other));
             }
@@ -512,9 +530,19 @@ public final class PartitionSimulation {
         }
     }
 
-    /** Checks a step of work that is done because its term has time left. */
-    void acts(SimulatedMember.Work work) {
+    /** As {@link ElectionSimulation#acts}. */
+    void acts(SimulatedMember.Work work, long askedNanos) {
         acts++;
+        if (askedNanos == time.nanos() || terms.isValid(work.member().process(), work.term)) {
+            terms.foundValid(work.term);
+            requireFirst(work);
+        }
+        if (work.partition < RESOURCES) {
+            writes.maybeWrite(work.member(), String.valueOf(work.partition), work.term);
+        }
+    }
+
+    private void requireFirst(SimulatedMember.Work work) {
         long token = work.term.token();
         boolean first = store.entries(candidates(work.partition)).stream()
                 .findFirst()
@@ -523,15 +551,9 @@ public final class PartitionSimulation {
         if (!first) {
             violated("P1: " + work + " has time left, but its key is not the first in the queue");
         }
-        if (work.partition < RESOURCES) {
-            writes.maybeWrite(work.member(), String.valueOf(work.partition), work.term);
-        }
     }
 
     void violated(String what) {
-        trace.event("all", "VIOLATED %s", what);
-        if (violation == null) {
-            violation = "at " + time.nanos() / MILLI + " ms: " + what;
-        }
+        violations.add(what);
     }
 }

@@ -6,6 +6,8 @@ public enum PlantedElectionFault {
     NONE,
     /** A holder counts its deadline from the answer to a renewal instead of the request. */
     DEADLINE_FROM_THE_ANSWER,
+    /** A term counts on the deadline of the present lease, while its key is on the lease before. */
+    KEY_ON_THE_LEASE_BEFORE,
     /** The store gives a later term the token of an earlier one. */
     TOKENS_USED_AGAIN,
     /** Leases end after half of their time: the store's, or those that a host with a fast clock observes. */

@@ -5,6 +5,7 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -31,8 +32,17 @@ final class RecordsInKeys implements CasStore {
 
     @Override
     public CompletionStage<VersionedRecord> read(String name) {
-        return keys.read(DIRECTORY + name)
-                .thenApply(found -> found.map(entry -> record(entry, forgetful)).orElse(VersionedRecord.ABSENT));
+        return keys.read(DIRECTORY + name).thenApply(this::record);
+    }
+
+    @Override
+    public CompletionStage<List<VersionedRecord>> readAll(List<String> names) {
+        return keys.readAll(names.stream().map(name -> DIRECTORY + name).toList())
+                .thenApply(all -> all.stream().map(this::record).toList());
+    }
+
+    private VersionedRecord record(Optional<Entry> found) {
+        return found.map(entry -> record(entry, forgetful)).orElse(VersionedRecord.ABSENT);
     }
 
     static VersionedRecord record(Entry entry, boolean forgetful) {

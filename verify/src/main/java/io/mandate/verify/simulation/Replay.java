@@ -5,9 +5,7 @@ import ch.qos.logback.classic.Logger;
 import io.mandate.verify.simulation.raft.RaftSimulation;
 import io.mandate.verify.simulation.store.StoreSimulation;
 import java.io.PrintStream;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +20,8 @@ public final class Replay {
     /**
      * Prints the trace; exit code 0: every invariant held; 1: one was violated; 2: wrong arguments.
      *
-     * @param arguments {@code election}, {@code emulated}, {@code partitions}, {@code raft} or {@code store}, the seed,
-     *     and, except for the last two, optionally a planted fault
+     * @param arguments a {@link SeededKind}, {@code raft} or {@code store}; the seed; and optionally a planted fault,
+     *     if the simulation has any
      */
     public static void main(String[] arguments) {
         // The trace says the same, with virtual times.
@@ -41,23 +39,20 @@ public final class Replay {
             long seed = seed(arguments.get(1));
             String fault = arguments.size() == 3 ? arguments.get(2) : "NONE";
             violation = switch (simulation) {
-                case "election" -> election(seed, SimulatedLeases.Kind.STORE, fault, out);
-                case "emulated" -> election(seed, SimulatedLeases.Kind.HOSTS, fault, out);
-                case "partitions" ->
-                    new PartitionSimulation(seed, fault(PlantedPartitionFault.class, fault), out::println)
-                            .run()
-                            .violation();
                 case "raft" -> {
-                    requireNone(fault);
+                    SeededKind.requireNone(fault);
                     yield new RaftSimulation(seed, out::println).run().violation();
                 }
                 case "store" -> {
-                    requireNone(fault);
+                    SeededKind.requireNone(fault);
                     yield store(seed, out);
                 }
                 default ->
-                    throw new IllegalArgumentException("there is no simulation '" + simulation
-                            + "': use election, emulated, partitions," + " raft or store");
+                    SeededKind.named(simulation)
+                            .orElseThrow(() -> new IllegalArgumentException("there is no simulation '" + simulation
+                                    + "': use election, emulated, locks, partitions, load, raft or store"))
+                            .run(seed, fault, out::println)
+                            .violation();
             };
         } catch (IllegalArgumentException refused) {
             err.println("dev: " + refused.getMessage());
@@ -68,36 +63,17 @@ public final class Replay {
         return violation == null ? HELD : VIOLATED;
     }
 
-    private static void requireNone(String fault) {
-        if (!fault.equals("NONE")) {
-            throw new IllegalArgumentException("this simulation has no planted faults, and this is one: " + fault);
-        }
-    }
-
     /** What the nodes log is a part of the transcript. */
     private static @Nullable String store(long seed, PrintStream out) {
         StoreSimulation simulation = new StoreSimulation(seed, out::println);
         return ServerLog.redirected(simulation::logged, simulation::run).violation();
     }
 
-    private static @Nullable String election(long seed, SimulatedLeases.Kind leases, String fault, PrintStream out) {
-        PlantedElectionFault planted = fault(PlantedElectionFault.class, fault);
-        return new ElectionSimulation(seed, leases, planted, out::println).run().violation();
-    }
-
-    private static long seed(String text) {
+    static long seed(String text) {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException notANumber) {
             throw new IllegalArgumentException("'" + text + "' is no seed: a seed is a whole number", notANumber);
         }
-    }
-
-    private static <F extends Enum<F>> F fault(Class<F> faults, String name) {
-        return Arrays.stream(faults.getEnumConstants())
-                .filter(fault -> fault.name().equals(name.toUpperCase(Locale.ROOT)))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no fault '" + name + "': use one of " + Arrays.toString(faults.getEnumConstants())));
     }
 }

@@ -2,7 +2,6 @@ package io.mandate.verify.simulation;
 
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.testkit.SimulatedConnection;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
@@ -23,7 +22,7 @@ interface SimulatedLeases {
     }
 
     /** The store as a host uses it, over its connection. */
-    LeaseStore client(SimulatedConnection connection, VirtualScheduler process, double driftBound, long seed);
+    LeaseStore client(LeaseStore connection, VirtualScheduler process, double driftBound, long seed);
 
     /** The living entries with a prefix, in the order of creation. */
     List<Entry> entries(String prefix);
@@ -35,5 +34,5 @@ interface SimulatedLeases {
     void delete(Entry entry);
 
     /** Lets the time pass after which the leases of all hosts that are gone have ended. */
-    void awaitExpiry(String prefix);
+    void awaitExpiry(List<String> prefixes);
 }

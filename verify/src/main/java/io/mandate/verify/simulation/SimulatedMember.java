@@ -2,11 +2,13 @@ package io.mandate.verify.simulation;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.internal.session.SessionOptions;
 import io.mandate.election.partition.Partition;
 import io.mandate.election.partition.PartitionAdmin;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionTask;
 import io.mandate.election.partition.PartitionedWorkload;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.SimulatedConnection;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;
@@ -70,7 +72,9 @@ final class SimulatedMember implements PartitionTask {
         this.process = process;
         this.random = random;
         this.connection = simulation.store().client(process);
-        this.store = new PartitionConnection(simulation.trace().requests(process, connection), simulation);
+        LeaseStore requests = simulation.trace().requests(process, connection);
+        this.store = new PartitionConnection(
+                simulation.preemptions().of(process, requests, SessionOptions.DRIFT_BOUND_DEFAULT), simulation);
         this.threads = new VirtualExecutor(process, 2 * MILLI, random);
         this.share = process.workload(store, PartitionSimulation.WORKLOAD, simulation.partitions(), random.nextLong())
                 .member(traits.name())
@@ -130,7 +134,9 @@ final class SimulatedMember implements PartitionTask {
     void leave() {
         if (left == null) {
             simulation.trace().event(this, "leaves");
-            left = share.closeAsync();
+            CompletableFuture<Void> closed = new CompletableFuture<>();
+            left = closed;
+            process.deliver(() -> share.closeAsync().thenRun(() -> closed.complete(null)));
         }
     }
 
@@ -186,8 +192,9 @@ final class SimulatedMember implements PartitionTask {
             return;
         }
         try {
+            long askedNanos = simulation.time().nanos();
             work.term.requireValid(Duration.ZERO);
-            simulation.acts(work);
+            simulation.acts(work, askedNanos);
         } catch (TermEndedException over) {
             // Work notices the end of its term late.
             threads.after(nanosUpTo(200), () -> finish(work));

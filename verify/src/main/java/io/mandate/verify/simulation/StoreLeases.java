@@ -3,7 +3,6 @@ package io.mandate.verify.simulation;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.PlantedStoreFault;
-import io.mandate.testkit.SimulatedConnection;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.time.VirtualScheduler;
 import java.util.List;
@@ -22,7 +21,7 @@ final class StoreLeases implements SimulatedLeases {
     }
 
     @Override
-    public LeaseStore client(SimulatedConnection connection, VirtualScheduler process, double driftBound, long seed) {
+    public LeaseStore client(LeaseStore connection, VirtualScheduler process, double driftBound, long seed) {
         return connection;
     }
 
@@ -42,7 +41,7 @@ final class StoreLeases implements SimulatedLeases {
     }
 
     @Override
-    public void awaitExpiry(String prefix) {
+    public void awaitExpiry(List<String> prefixes) {
         // The store ends them in time.
     }
 }

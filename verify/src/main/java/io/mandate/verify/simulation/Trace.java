@@ -40,6 +40,10 @@ final class Trace {
         return output == OFF ? connection : new TracedStore(connection, this, process);
     }
 
+    boolean isOn() {
+        return output != OFF;
+    }
+
     long nanos() {
         return time.nanos();
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The invariants E1 to E8 over many seeds. A failure names the command that replays its seed; {@code -Dsimulation.seed}
+ * The invariants E1 to E9 over many seeds. A failure names the command that replays its seed; {@code -Dsimulation.seed}
  * and {@code -Dsimulation.seeds} choose other seeds.
  */
 @Tag("integration")
@@ -65,12 +65,20 @@ class ElectionSimulationTest {
                 })
                 .toList();
         long terms =
-                results.stream().mapToLong(ElectionSimulation.Result::terms).sum();
+                results.stream().mapToLong(result -> result.outcome().terms()).sum();
         long acts = results.stream().mapToLong(ElectionSimulation.Result::acts).sum();
         System.out.printf("%,d seeds: %,d terms, %,d steps of work%n", seeds, terms, acts);
         // Too few events would test too little. Smaller numbers of seeds are for those who examine a failure.
         if (seeds >= 500) {
             assertThat(terms).isGreaterThan(6 * seeds);
+            assertThat(results.stream()
+                            .mapToLong(result -> result.outcome().pauses())
+                            .sum())
+                    .isGreaterThan(seeds);
+            assertThat(results.stream()
+                            .mapToLong(result -> result.outcome().jumps())
+                            .sum())
+                    .isGreaterThan(seeds / 4);
             assertThat(acts).isGreaterThan(100 * seeds);
             GuardActivity.assertEnough(
                     results.stream().map(ElectionSimulation.Result::writes).toList());
@@ -79,10 +87,11 @@ class ElectionSimulationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "DEADLINE_FROM_THE_ANSWER, E3",
-        "LEASES_END_EARLY, E3 E1 E7",
+        "DEADLINE_FROM_THE_ANSWER, E3 E9 E1 E7",
+        "KEY_ON_THE_LEASE_BEFORE, E3 E9 E1 E7",
+        "LEASES_END_EARLY, E3 E1 E7 E9",
         "TOKENS_USED_AGAIN, E1",
-        "RELEASED_BEFORE_DRAINED, E7",
+        "RELEASED_BEFORE_DRAINED, E7 E9",
         "CALLBACKS_ON_THE_LOOP, E6",
         "GUARD_REMOVED, E2",
         "GUARD_REFUSES_THE_LARGER, E2",
@@ -116,6 +125,16 @@ class ElectionSimulationTest {
                     .assertOnly(
                             fault + " at a " + kind, invariant, Math.max(1, ofKind.size() / SEEDS_PER_CONVICTION_MAX));
         }
+    }
+
+    /** Most seeds miss the key first, so this looks at all that they violate. */
+    @ParameterizedTest
+    @EnumSource(SimulatedLeases.Kind.class)
+    void aKeyOnTheLeaseBeforeLeadsToTwoValidTerms(SimulatedLeases.Kind leases) {
+        assertThat(LongStream.range(0, 10 * SEEDS_PER_FAULT)
+                        .mapToObj(seed -> run(seed, leases, PlantedElectionFault.KEY_ON_THE_LEASE_BEFORE))
+                        .anyMatch(result -> result.outcome().violations().containsKey("E9")))
+                .isTrue();
     }
 
     private static Convictions convictions(List<ElectionSimulation.Result> results) {

@@ -4,6 +4,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.Objects;
@@ -35,6 +36,7 @@ public final class MutatedSimulation {
             this.constructor = mutated.getDeclaredConstructor(long.class);
             this.run = mutated.getDeclaredMethod("run");
             this.violation = run.getReturnType().getDeclaredMethod("violation");
+            AccessibleObject.setAccessible(new AccessibleObject[] {constructor, run, violation}, true);
         } catch (ReflectiveOperationException changed) {
             throw new LinkageError("the code or its simulation has changed", changed);
         }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The invariants E2 and P1 to P4 over many seeds. A failure names the command that replays its seed;
+ * The invariants E2, E9 and P1 to P4 over many seeds. A failure names the command that replays its seed;
  * {@code -Dsimulation.seed} and {@code -Dpartitions.seeds} choose other seeds.
  */
 @Tag("integration")
@@ -22,7 +22,7 @@ class PartitionSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
     private static final long SEEDS = Long.getLong("partitions.seeds", 500);
     private static final long SEEDS_LONG = 100_000;
-    private static final long SEEDS_PER_FAULT = 60;
+    private static final long SEEDS_PER_FAULT = 150;
 
     private static Result run(long seed, PlantedPartitionFault fault) {
         try {
@@ -49,7 +49,7 @@ class PartitionSimulationTest {
                 .toList();
         TreeMap<String, Long> fired = new TreeMap<>();
         results.forEach(result -> result.fired().forEach((what, times) -> fired.merge(what, times, Long::sum)));
-        long terms = sum(results, Result::terms);
+        long terms = sum(results, result -> result.outcome().terms());
         long moves = sum(results, Result::moves);
         long acts = sum(results, Result::acts);
         long longest = results.stream().mapToLong(Result::convergedMillis).max().orElseThrow();
@@ -68,6 +68,7 @@ class PartitionSimulationTest {
         // Too few events would test too little. Smaller numbers of seeds are for those who examine a failure.
         if (seeds >= 500) {
             assertThat(terms).isGreaterThan(20 * seeds);
+            assertThat(sum(results, result -> result.outcome().pauses())).isGreaterThan(seeds);
             assertThat(moves).isGreaterThan(10 * seeds);
             assertThat(acts).isGreaterThan(200 * seeds);
             // P4: requests to enter and leave the queue, to read it, the members and the plan, and to renew.
@@ -107,7 +108,7 @@ class PartitionSimulationTest {
     @ParameterizedTest
     @CsvSource({
         "NO_DRAIN, P3",
-        "RELEASED_BEFORE_RETURNED, P1",
+        "RELEASED_BEFORE_RETURNED, E9 P1",
         "MEMBERS_READ_BEFORE_THE_PLAN, P2",
         "PLAN_WITHOUT_COMPARE, P2",
         "REGISTRATION_WITHOUT_LEASE, P4",

@@ -52,6 +52,8 @@ class ReplayTest {
             }
             assertThat(new PartitionSimulation(seed, PlantedPartitionFault.NONE, line -> {}).run())
                     .isEqualTo(new PartitionSimulation(seed, PlantedPartitionFault.NONE).run());
+            assertThat(new LockSimulation(seed, line -> {}).run()).isEqualTo(new LockSimulation(seed).run());
+            assertThat(new LoadSimulation(seed, line -> {}).run()).isEqualTo(new LoadSimulation(seed).run());
         }
     }
 
@@ -67,7 +69,9 @@ class ReplayTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"election", "election x", "lease 1", "election 1 MISTAKE", "election 1 NONE 2"})
+    @ValueSource(
+            strings = {"election", "election x", "lease 1", "election 1 MISTAKE", "election 1 NONE 2", "load 1 NO_DRAIN"
+            })
     void whatCannotBeReplayedIsRefusedInOneLine(String arguments) {
         assertThat(replay(arguments.split(" ", -1))).isEqualTo(Replay.REFUSED);
         assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("dev: ").hasLineCount(1);

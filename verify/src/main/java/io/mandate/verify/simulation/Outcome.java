@@ -1,0 +1,20 @@
+package io.mandate.verify.simulation;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What every simulation of the election library reports of a seed.
+ *
+ * @param violations the first violation of each invariant, by its name, in the order of time
+ * @param terms terms that began
+ * @param pauses pauses in the middle of a task
+ * @param jumps jumps of a clock in the middle of a task
+ */
+record Outcome(Map<String, String> violations, long terms, long pauses, long jumps) {
+    /** The first violated invariant, and when; null for none. */
+    @Nullable
+    String violation() {
+        return violations.values().stream().findFirst().orElse(null);
+    }
+}

@@ -1,0 +1,71 @@
+package io.mandate.verify.simulation;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The simulations of the election library, by the names that {@code ./dev} knows. */
+enum SeededKind {
+    ELECTION,
+    EMULATED,
+    LOCKS,
+    PARTITIONS,
+    LOAD;
+
+    static Optional<SeededKind> named(String name) {
+        return Arrays.stream(values())
+                .filter(kind -> kind.toString().equals(name))
+                .findFirst();
+    }
+
+    /**
+     * Runs one seed.
+     *
+     * @param fault the name of the fault to plant, or NONE
+     * @throws IllegalArgumentException if this simulation has no such fault
+     */
+    Outcome run(long seed, String fault, Consumer<String> trace) {
+        return switch (this) {
+            case ELECTION -> election(seed, SimulatedLeases.Kind.STORE, fault, trace);
+            case EMULATED -> election(seed, SimulatedLeases.Kind.HOSTS, fault, trace);
+            case PARTITIONS ->
+                new PartitionSimulation(seed, fault(PlantedPartitionFault.class, fault), trace)
+                        .run()
+                        .outcome();
+            case LOCKS -> {
+                requireNone(fault);
+                yield new LockSimulation(seed, trace).run().outcome();
+            }
+            case LOAD -> {
+                requireNone(fault);
+                yield new LoadSimulation(seed, trace).run().outcome();
+            }
+        };
+    }
+
+    private static Outcome election(long seed, SimulatedLeases.Kind leases, String fault, Consumer<String> trace) {
+        return new ElectionSimulation(seed, leases, fault(PlantedElectionFault.class, fault), trace)
+                .run()
+                .outcome();
+    }
+
+    static void requireNone(String fault) {
+        if (!fault.equals("NONE")) {
+            throw new IllegalArgumentException("this simulation has no planted faults, and this is one: " + fault);
+        }
+    }
+
+    private static <F extends Enum<F>> F fault(Class<F> faults, String name) {
+        return Arrays.stream(faults.getEnumConstants())
+                .filter(fault -> fault.name().equals(name.toUpperCase(Locale.ROOT)))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "there is no fault '" + name + "': use one of " + Arrays.toString(faults.getEnumConstants())));
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,84 @@
+package io.mandate.verify.simulation;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import net.bytebuddy.asm.Advice;
+
+/** Mistakes in the byte code of the election library, each with the simulation and the invariant that detect it. */
+public enum PlantedLibraryMistake {
+    /** A candidate that is told of a lease looks at the clock, which may end the lease before the others are told. */
+    SESSION_ENTERED_DURING_ITS_EFFECTS(
+            ElectionSimulation.class, "internal.driver.Candidate", "leaseBegan", LooksAtTheClock.class, "Exception"),
+    /** All campaigns are sent at once, and renewals wait behind them. */
+    CAMPAIGNS_WITHOUT_A_BOUND(LoadSimulation.class, "internal.store.SendWindow", "room", Unbounded.class, "E11"),
+    /** A caller that does not wait takes every lease for alive. */
+    ABANDONED_LEASE_SEEMS_ALIVE(
+            LockSimulation.class,
+            "store.records.AbandonedLeases",
+            "seemsAlive",
+            Mistakes.AlwaysTrue.class,
+            "Dead holder");
+
+    final String violated;
+    private final Class<?> simulation;
+    private final String type;
+    private final String method;
+    private final Class<?> advice;
+
+    PlantedLibraryMistake(Class<?> simulation, String type, String method, Class<?> advice, String violated) {
+        this.simulation = simulation;
+        this.type = "io.mandate.election." + type;
+        this.method = method;
+        this.advice = advice;
+        this.violated = violated;
+    }
+
+    MutatedSimulation simulation() {
+        return new MutatedSimulation(simulation, type, method, advice);
+    }
+
+    static final class Unbounded {
+        private Unbounded() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // it is the result of the method
+        static void returned(@Advice.Return(readOnly = false) int room) {
+            room = Integer.MAX_VALUE;
+        }
+    }
+
+    /** Public, because its code runs in the library's package. */
+    public static final class LooksAtTheClock {
+        private LooksAtTheClock() {}
+
+        @Advice.OnMethodEnter
+        static void entered(@Advice.FieldValue("loop") Object loop) throws Throwable {
+            checkDeadlinePastTheMailbox(loop);
+        }
+
+        public static void checkDeadlinePastTheMailbox(Object loop) throws Throwable {
+            Object mailbox = field(loop, "mailbox").get(loop);
+            Object scheduler = field(loop, "scheduler").get(loop);
+            Object supervisor = field(scheduler, "supervisor").get(scheduler);
+            Method check = supervisor.getClass().getDeclaredMethod("beforeTask");
+            check.setAccessible(true);
+            Field running = field(mailbox, "running");
+            boolean before = running.getBoolean(mailbox);
+            running.setBoolean(mailbox, false);
+            try {
+                check.invoke(supervisor);
+            } catch (InvocationTargetException thrown) {
+                throw thrown.getTargetException();
+            } finally {
+                running.setBoolean(mailbox, before);
+            }
+        }
+
+        private static Field field(Object of, String name) throws NoSuchFieldException {
+            Field field = of.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        }
+    }
+}
