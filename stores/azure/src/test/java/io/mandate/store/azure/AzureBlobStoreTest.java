@@ -123,7 +123,7 @@ class AzureBlobStoreTest {
         Set<String> before = threads();
         BlobRecords records = new BlobRecords(SERVER.options());
         Answers.await(() -> records.read("keys/1"));
-        assertThat(threads()).hasSizeGreaterThan(before.size());
+        assertThat(threads()).anyMatch(name -> !before.contains(name));
         records.close();
 
         eventually("the threads end", AzureBlobStoreTest::threads, before::containsAll);

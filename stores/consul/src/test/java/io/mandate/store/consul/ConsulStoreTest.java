@@ -203,7 +203,8 @@ class ConsulStoreTest {
         records.watch("keys/1", calls::incrementAndGet);
         Answers.await(() -> records.read("keys/1"));
         eventually("the watch has begun", calls::get, count -> count > 1);
-        assertThat(threads()).hasSizeGreaterThan(before.size());
+        // Those of earlier tests may end meanwhile.
+        assertThat(threads()).anyMatch(name -> !before.contains(name));
         records.close();
 
         eventually("the threads end", ConsulStoreTest::threads, before::containsAll);

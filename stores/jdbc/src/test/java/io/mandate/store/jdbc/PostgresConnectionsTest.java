@@ -21,11 +21,11 @@ class PostgresConnectionsTest {
 
     private final String administrator = Server.POSTGRESQL.url();
 
-    /** Returns the URL of a new user, who has a schema of that name. */
+    /** Returns the URL of a new user, who sees only a schema of that name, and no table of another test. */
     private String createUser(String name, String options) throws Exception {
         Server.execute(
                 administrator, "CREATE ROLE " + name + " LOGIN " + options, "CREATE SCHEMA AUTHORIZATION " + name);
-        return administrator.replace("user=postgres", "user=" + name);
+        return administrator.replace("user=postgres", "user=" + name + "&currentSchema=" + name);
     }
 
     private static boolean grants(LeaseStore store) {
