@@ -9,6 +9,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * pool is asked at each login, so a password that is rotated is followed.
  */
 final class PoolLogins {
+    private static final long START_POLL_MILLIS = 10;
+
     private interface Reflective {
         Connection open(DataSource pool) throws SQLException, ReflectiveOperationException;
     }
@@ -54,9 +60,11 @@ final class PoolLogins {
     }
 
     private static Connection hikari(DataSource pool) throws SQLException, ReflectiveOperationException {
-        if (get(pool, "getHikariPoolMXBean") == null || Boolean.TRUE.equals(get(pool, "isClosed"))) {
-            // Starts the pool, or fails in its words.
+        if (Boolean.TRUE.equals(get(pool, "isClosed"))) {
+            // Fails in the pool's words.
             pool.getConnection().close();
+        } else if (get(pool, "getHikariPoolMXBean") == null) {
+            startHikari(pool);
         }
         DataSource driver = (DataSource) require(require(pool, "getHikariPoolMXBean"), "getUnwrappedDataSource");
         Object provider = method(pool, "getCredentialsProvider") == null ? null : get(pool, "getCredentialsProvider");
@@ -74,6 +82,31 @@ final class PoolLogins {
                 user == null
                         ? driver.getConnection()
                         : driver.getConnection(user, (String) get(credentials, "getPassword")));
+    }
+
+    /**
+     * Only a request for a connection starts the pool. That request is not waited for once the pool runs: the
+     * application may have taken all connections meanwhile.
+     */
+    private static void startHikari(DataSource pool) throws SQLException, ReflectiveOperationException {
+        FutureTask<Boolean> request = new FutureTask<>(() -> {
+            pool.getConnection().close();
+            return true;
+        });
+        Daemons.start(request, "mandate-jdbc-login");
+        while (get(pool, "getHikariPoolMXBean") == null) {
+            try {
+                request.get(START_POLL_MILLIS, TimeUnit.MILLISECONDS);
+                return;
+            } catch (TimeoutException starting) {
+                // The pool may run by now.
+            } catch (ExecutionException refused) {
+                throw new InvocationTargetException(refused.getCause());
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new SQLException("interrupted while the pool started", interrupted);
+            }
+        }
     }
 
     private static Connection tomcat(DataSource pool) throws SQLException, ReflectiveOperationException {

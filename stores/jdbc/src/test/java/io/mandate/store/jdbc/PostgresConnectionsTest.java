@@ -4,12 +4,16 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import io.mandate.election.store.LeaseStore;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +74,33 @@ class PostgresConnectionsTest {
                         .isNotEmpty();
                 assertThat(Queries.rows(only, "SELECT pid FROM pg_stat_activity WHERE application_name = '4321kB'"))
                         .hasSizeGreaterThan(1);
+            }
+        }
+    }
+
+    @Test
+    void theStoreDoesNotWaitForAPoolThatTheApplicationStartsAndEmptiesAtTheSameMoment() throws Exception {
+        AtomicReference<Connection> only = new AtomicReference<>();
+        try (HikariDataSource pool = new HikariDataSource() {
+            @Override
+            public HikariPoolMXBean getHikariPoolMXBean() {
+                HikariPoolMXBean running = super.getHikariPoolMXBean();
+                try {
+                    if (running == null) {
+                        only.set(getConnection());
+                    }
+                } catch (SQLException refused) {
+                    throw new IllegalStateException(refused);
+                }
+                return running;
+            }
+        }) {
+            pool.setJdbcUrl(createUser("racing", ""));
+            pool.setMaximumPoolSize(1);
+            try (Connection beside = PoolLogins.of(pool).orElseThrow().open();
+                    Connection taken = Objects.requireNonNull(only.get())) {
+                assertThat(beside.isValid(10)).isTrue();
+                assertThat(taken.isValid(10)).isTrue();
             }
         }
     }
