@@ -48,7 +48,7 @@ public final class LockCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             description = "How long to wait for the lock; 0s: do not wait (default: for ever). On a store without "
-                    + "leases, finding out that a holder is dead takes up to its TTL in addition.")
+                    + "leases, finding out that a holder is dead takes its TTL more, or five for a dead waiter.")
     private @Nullable Duration patience;
 
     @Option(

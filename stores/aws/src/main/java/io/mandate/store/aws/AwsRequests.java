@@ -108,7 +108,7 @@ public final class AwsRequests<C> implements AutoCloseable {
                         closed
                                 ? closed()
                                 : new StoreException(WAITING_MAX + " requests to " + failures.store()
-                                        + " wait to be sent: ask for less at a time"));
+                                        + " wait for its client: see whether its credentials provider hangs"));
             }
         });
         return asked.answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).handle((value, failure) -> {

@@ -53,10 +53,15 @@ abstract class JdbcConformance {
 
         @Override
         protected CasStore connect(InetSocketAddress address) {
+            return connect(address, OPTIONS.timeout());
+        }
+
+        @Override
+        protected CasStore connect(InetSocketAddress address, Duration timeout) {
             String there = "//" + address.getHostString() + ":" + address.getPort();
             HikariDataSource pool = Server.pool(ADDRESS.matcher(server.url()).replaceFirst(there));
             unreliable.add(pool);
-            return JdbcStore.records(pool, OPTIONS);
+            return JdbcStore.records(pool, OPTIONS.timeout(timeout));
         }
 
         @AfterEach
