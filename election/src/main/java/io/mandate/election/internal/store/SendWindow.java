@@ -42,6 +42,8 @@ public final class SendWindow {
     private int underWay;
     private int failuresInARow;
     private @Nullable Moment lastAnswer;
+    /** Since when requests have been under way without any answer. */
+    private @Nullable Moment silentSince;
 
     /** @param latency shared by the windows of a process for one store */
     public SendWindow(Limits limits, Latency latency) {
@@ -55,11 +57,18 @@ public final class SendWindow {
         if (underWay == 0 && lastAnswer != null && now.nanosSince(lastAnswer) > limits.queueNanos) {
             size = Math.min(size, limits.idleMax);
         }
+        if (underWay > 0 && silentSince != null && now.nanosSince(silentSince) > limits.targetNanosMax) {
+            // The store has stalled. What is sent now would stand in the way of renewals when it goes on.
+            size = Math.min(size, Math.max(1, limits.initial / 4));
+        }
         return Math.max(0, size - underWay);
     }
 
     /** Counts requests as under way until they are {@link #answered} or have {@link #failed}. */
     public Sent sent(int requests, Moment now) {
+        if (underWay == 0) {
+            silentSince = now;
+        }
         underWay += requests;
         return new Sent(requests, underWay, now);
     }
@@ -75,6 +84,7 @@ public final class SendWindow {
         underWay -= sent.requests;
         failuresInARow = 0;
         lastAnswer = now;
+        silentSince = now;
     }
 
     public void failed(Sent sent) {

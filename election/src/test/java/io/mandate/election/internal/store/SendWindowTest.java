@@ -26,4 +26,15 @@ class SendWindowTest {
         window.answered(window.sent(100, at(0)), at(1_500));
         assertThat(window.room(at(1_500))).isEqualTo(50);
     }
+
+    @Test
+    void aStoreThatHasStalledIsSentLittleMoreUntilItAnswers() {
+        Moment start = new Moment(0, 0);
+        SendWindow stalling = new SendWindow(new SendWindow.Limits(16, 100, 1_600, 10, 100), new Latency());
+        stalling.answered(stalling.sent(2, start), start.plusNanos(1));
+        stalling.sent(2, start.plusNanos(2));
+
+        assertThat(stalling.room(start.plusNanos(100))).isGreaterThan(16);
+        assertThat(stalling.room(start.plusNanos(103))).isEqualTo(2);
+    }
 }
