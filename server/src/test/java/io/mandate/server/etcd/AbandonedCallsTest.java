@@ -6,7 +6,12 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.mandate.etcdapi.KVGrpc;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
@@ -34,16 +39,28 @@ class AbandonedCallsTest {
     }
 
     @Test
-    void aReadIsNotMadeIfItsCallerHasLeftDuringTheBarrier() {
+    void aReadIsNotMadeIfItsCallerHasLeftDuringTheBarrier() throws IOException {
         CompletableFuture<Void> barrier = new CompletableFuture<>();
         api.replica.holdBarriers(barrier);
-        KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(api.kv().getChannel());
-        Future<?> abandoned = kv.range(range("a"));
-        eventually("the barrier", () -> api.replica.barriers.get() == 1);
+        // Without executors, a cancellation has reached the service when the client's call returns.
+        String name = InProcessServerBuilder.generateName();
+        Server direct = InProcessServerBuilder.forName(name)
+                .directExecutor()
+                .addServices(api.api.services())
+                .build()
+                .start();
+        ManagedChannel channel =
+                InProcessChannelBuilder.forName(name).directExecutor().build();
+        try {
+            Future<?> abandoned = KVGrpc.newFutureStub(channel).range(range("a"));
+            eventually("the barrier", () -> api.replica.barriers.get() == 1);
 
-        abandoned.cancel(true);
-        api.kv().put(put("b", "its answer shows that the cancellation has arrived"));
-        barrier.complete(null);
+            abandoned.cancel(true);
+            barrier.complete(null);
+        } finally {
+            channel.shutdownNow();
+            direct.shutdownNow();
+        }
 
         assertThat(api.api.reads(0).ranges()).isZero();
     }
