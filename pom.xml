@@ -9,7 +9,7 @@
     <groupId>io.mandate</groupId>
     <artifactId>mandate-bom</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>bom/pom.xml</relativePath>
+    <relativePath>common/bom/pom.xml</relativePath>
   </parent>
   <artifactId>mandate-parent</artifactId>
   <packaging>pom</packaging>
@@ -19,36 +19,36 @@
   </description>
 
   <modules>
-    <module>bom</module>
-    <module>etcd-api</module>
-    <module>keyspace</module>
-    <module>raft</module>
-    <module>tls</module>
-    <module>election</module>
-    <module>testkit</module>
-    <module>server</module>
-    <module>stores/etcd</module>
-    <module>stores/aws</module>
-    <module>stores/cassandra-server</module>
-    <module>stores/cassandra</module>
-    <module>stores/dynamodb</module>
-    <module>stores/s3</module>
-    <module>stores/jdbc</module>
-    <module>stores/kubernetes</module>
-    <module>stores/zookeeper</module>
-    <module>stores/consul</module>
-    <module>stores/azure</module>
-    <module>integrations/micrometer</module>
-    <module>integrations/shedlock</module>
-    <module>integrations/shedlock-conformance</module>
-    <module>integrations/spring-integration</module>
-    <module>integrations/spring-boot</module>
-    <module>integrations/spring-boot-test</module>
-    <module>integrations/spring-boot-4</module>
+    <module>common/bom</module>
+    <module>common/etcd-api</module>
+    <module>server/keyspace</module>
+    <module>server/raft</module>
+    <module>common/tls</module>
+    <module>library/election</module>
+    <module>library/testkit</module>
+    <module>server/node</module>
+    <module>library/stores/etcd</module>
+    <module>library/stores/aws</module>
+    <module>library/stores/cassandra-server</module>
+    <module>library/stores/cassandra</module>
+    <module>library/stores/dynamodb</module>
+    <module>library/stores/s3</module>
+    <module>library/stores/jdbc</module>
+    <module>library/stores/kubernetes</module>
+    <module>library/stores/zookeeper</module>
+    <module>library/stores/consul</module>
+    <module>library/stores/azure</module>
+    <module>library/integrations/micrometer</module>
+    <module>library/integrations/shedlock</module>
+    <module>library/integrations/shedlock-conformance</module>
+    <module>library/integrations/spring-integration</module>
+    <module>library/integrations/spring-boot</module>
+    <module>library/integrations/spring-boot-test</module>
+    <module>library/integrations/spring-boot-4</module>
     <module>cli</module>
-    <module>packaging</module>
-    <module>verify</module>
-    <module>bench</module>
+    <module>deploy</module>
+    <module>verify/system</module>
+    <module>verify/bench</module>
     <module>examples/modular</module>
     <module>examples/embedded</module>
     <module>examples/kotlin</module>
@@ -59,7 +59,7 @@
     <module>examples</module>
   </modules>
 
-  <!-- Every version number stands here, or in bom/pom.xml if the BOM needs it. Reasons: docs/decisions. -->
+  <!-- Every version number stands here, or in common/bom/pom.xml if the BOM needs it. Reasons: docs/decisions. -->
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -143,7 +143,7 @@
     <cassandra.version>5.0.9</cassandra.version>
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
     <selenium.version>4.53.0</selenium.version>
-    <!-- Other libraries for elections, which bench/elections compares with. -->
+    <!-- Other libraries for elections, which verify/bench/elections compares with. -->
     <curator.version>5.9.0</curator.version>
     <fabric8.version>8.0.0</fabric8.version>
 
@@ -560,7 +560,7 @@
             <redirectTestOutputToFile>${test.outputToFile}</redirectTestOutputToFile>
             <argLine>@{coverage.jvmOptions} ${test.jvmOptions} ${test.compilerOptions}</argLine>
             <systemPropertyVariables>
-              <!-- For docs/conformance.md. -->
+              <!-- For docs/reference/conformance.md. -->
               <mandate.conformance.results>${project.build.directory}/conformance</mandate.conformance.results>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
@@ -577,7 +577,7 @@
             <redirectTestOutputToFile>${test.outputToFile}</redirectTestOutputToFile>
             <argLine>@{coverage.jvmOptions} ${test.jvmOptions} ${test.compilerOptions}</argLine>
             <systemPropertyVariables>
-              <!-- For docs/conformance.md. -->
+              <!-- For docs/reference/conformance.md. -->
               <mandate.conformance.results>${project.build.directory}/conformance</mandate.conformance.results>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
@@ -695,6 +695,33 @@
   </build>
 
   <profiles>
+    <!-- Only what it takes to run the code: no tests, linters or static analysis. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <skipTests>true</skipTests>
+        <spotless.check.skip>true</spotless.check.skip>
+        <checkstyle.skip>true</checkstyle.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.self="override">
+                  <arg>-parameters</arg>
+                  <arg>-XDstringConcat=inline</arg>
+                  <arg>-nowarn</arg>
+                </compilerArgs>
+                <annotationProcessorPaths combine.self="override" />
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- What is published, checked as Maven Central does (CONTRIBUTING.md, "How to release"). -->
     <profile>
       <id>release</id>

@@ -16,7 +16,7 @@ def faultsOfPom = { MavenProject module ->
         'scm connection': module.scm?.connection]
     def faults = required.findAll { !it.value }.keySet().collect { "it has no $it".toString() }
     if (isRelease && module.url?.contains('.example')) {
-        faults << "its address $module.url is a reserved one: set the public one in bom/pom.xml"
+        faults << "its address $module.url is a reserved one: set the public one in common/bom/pom.xml"
     }
     faults
 }

@@ -5,6 +5,8 @@
 <module name="Checker">
   <module name="LineLength">
     <property name="max" value="120" />
+    <!-- A row of a Markdown table cannot be wrapped. -->
+    <property name="ignorePattern" value="^\s*\|.*\|$" />
   </module>
   <!-- Words that a reader has to guess. Add one when it is no longer used anywhere. -->
   <module name="RegexpSingleline">

@@ -325,7 +325,7 @@ class LauncherTest {
     void aCloneIsBuiltOnFirstUseAndAfterAChange(String place) throws Exception {
         Path clone = Files.createDirectory(directory.resolve(place));
         Files.copy(Path.of("..", "mandate"), clone.resolve("mandate"), StandardCopyOption.COPY_ATTRIBUTES);
-        for (String module : List.of("etcd-api", "keyspace", "election", "stores", "server", "cli")) {
+        for (String module : List.of("common", "library", "server", "cli")) {
             Files.createDirectories(clone.resolve(module).resolve("src").resolve("main"));
         }
         Files.writeString(clone.resolve("pom.xml"), "");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of docs/security.md, on a node with TLS. */
+/** The commands of docs/server/security.md, on a node with TLS. */
 @Tag("integration")
 @Timeout(180)
 class SecuredCommandsTest {

@@ -1,8 +1,0 @@
-/**
- * Draws the modules and packages of the project, for {@code docs/structure.md}. It is in the last module of the build,
- * whose class path has all others.
- */
-@NullMarked
-package io.mandate.structure;
-
-import org.jspecify.annotations.NullMarked;

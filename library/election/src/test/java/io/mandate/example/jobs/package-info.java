@@ -1,0 +1,8 @@
+/**
+ * The worked example of docs/library/partitions.md, which quotes it: a queue of jobs, sharded over the members of a
+ * workload.
+ */
+@NullMarked
+package io.mandate.example.jobs;
+
+import org.jspecify.annotations.NullMarked;

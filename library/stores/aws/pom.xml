@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+  xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+  xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.mandate</groupId>
+    <artifactId>mandate-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>mandate-store-aws</artifactId>
+  <name>Mandate :: stores :: AWS</name>
+  <description>What the adapters of services of AWS share.</description>
+
+  <properties>
+    <!-- For the adapters only. -->
+    <api.unstable>true</api.unstable>
+    <!-- What users of the SDK get. -->
+    <netty.version>${aws-sdk.netty.version}</netty.version>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-election</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>aws-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>netty-nio-client</artifactId>
+    </dependency>
+  </dependencies>
+</project>
