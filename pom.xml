@@ -115,7 +115,7 @@
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <integrationGroups>integration</integrationGroups>
-    <integrationExcludedGroups>long</integrationExcludedGroups>
+    <integrationExcludedGroups>servers | long</integrationExcludedGroups>
     <!-- Classes of tests run side by side in so many JVMs: half of them wait for something most of the time. -->
     <test.jvms>2</test.jvms>
     <!-- What tests print stands beside their reports, in files that end in "-output.txt"; long runs show it. -->
@@ -564,7 +564,7 @@
               <mandate.conformance.results>${project.build.directory}/conformance</mandate.conformance.results>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
-            <excludedGroups>integration | long</excludedGroups>
+            <excludedGroups>integration | servers | long</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -828,6 +828,15 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Only the tests tagged "servers": they need another program, or take too long for "mvn verify". -->
+    <profile>
+      <id>servers</id>
+      <properties>
+        <skipUnitTests>true</skipUnitTests>
+        <integrationGroups>servers</integrationGroups>
+        <integrationExcludedGroups>long</integrationExcludedGroups>
+      </properties>
     </profile>
     <!-- The long runs: only tests tagged "long" (see CONTRIBUTING.md). -->
     <profile>
