@@ -26,6 +26,7 @@
     <module>common/tls</module>
     <module>library/election</module>
     <module>library/testkit</module>
+    <module>library/election-tests</module>
     <module>server/node</module>
     <module>library/stores/etcd</module>
     <module>library/stores/aws</module>
