@@ -121,44 +121,6 @@
 
   <build>
     <plugins>
-      <!-- The tests use one class of the test kit. A dependency on it would let this module, which takes longest, wait
-        for all tests of the election library. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>testkit</id>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../../library/testkit/src/main/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <testIncludes>
-                <testInclude>io/mandate/server/**</testInclude>
-                <testInclude>io/mandate/testkit/Eventually.java</testInclude>
-              </testIncludes>
-              <!-- Otherwise the compiler finds the test kit's module-info.java too. -->
-              <compilerArgs combine.children="append">
-                <arg>-sourcepath</arg>
-                <arg>${project.basedir}/src/test/java</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

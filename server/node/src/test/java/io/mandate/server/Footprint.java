@@ -1,6 +1,7 @@
 package io.mandate.server;
 
-import static io.mandate.testkit.Eventually.eventually;
+import static io.mandate.server.Eventually.eventually;
+
 
 import java.io.IOException;
 import java.nio.file.Files;

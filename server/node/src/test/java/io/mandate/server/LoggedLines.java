@@ -1,6 +1,7 @@
 package io.mandate.server;
 
-import static io.mandate.testkit.Eventually.eventually;
+import static io.mandate.server.Eventually.eventually;
+
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;

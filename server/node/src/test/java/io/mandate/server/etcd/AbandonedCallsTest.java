@@ -1,8 +1,8 @@
 package io.mandate.server.etcd;
 
+import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.etcd.EtcdApiFixture.put;
 import static io.mandate.server.etcd.EtcdApiFixture.range;
-import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

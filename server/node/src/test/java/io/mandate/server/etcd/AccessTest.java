@@ -1,11 +1,11 @@
 package io.mandate.server.etcd;
 
+import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.etcd.EtcdApiFixture.assertRefused;
 import static io.mandate.server.etcd.EtcdApiFixture.bytes;
 import static io.mandate.server.etcd.EtcdApiFixture.put;
 import static io.mandate.server.etcd.EtcdApiFixture.range;
 import static io.mandate.server.etcd.EtcdApiFixture.with;
-import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;

@@ -1,7 +1,7 @@
 package io.mandate.server.etcd;
 
+import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.etcd.EtcdApiFixture.bytes;
-import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.ListenableFuture;

@@ -1,6 +1,6 @@
 package io.mandate.server.http;
 
-import static io.mandate.testkit.Eventually.eventually;
+import static io.mandate.server.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;

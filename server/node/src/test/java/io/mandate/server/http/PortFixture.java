@@ -1,6 +1,7 @@
 package io.mandate.server.http;
 
-import static io.mandate.testkit.Eventually.eventually;
+import static io.mandate.server.Eventually.eventually;
+
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;

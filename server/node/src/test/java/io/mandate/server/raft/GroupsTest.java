@@ -1,10 +1,10 @@
 package io.mandate.server.raft;
 
+import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.raft.TestCluster.get;
 import static io.mandate.server.raft.TestCluster.put;
 import static io.mandate.server.raft.TestCluster.read;
 import static io.mandate.server.raft.TestCluster.readWhileLeadersMove;
-import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

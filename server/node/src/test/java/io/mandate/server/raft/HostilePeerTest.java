@@ -1,8 +1,8 @@
 package io.mandate.server.raft;
 
+import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.raft.TestCluster.put;
 import static io.mandate.server.raft.TestCluster.read;
-import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,8 +1,8 @@
 package io.mandate.server.raft;
 
+import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.raft.TestCluster.get;
 import static io.mandate.server.raft.TestCluster.readWhileLeadersMove;
-import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
