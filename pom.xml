@@ -46,6 +46,7 @@
     <module>library/integrations/spring-boot</module>
     <module>library/integrations/spring-boot-test</module>
     <module>library/integrations/spring-boot-4</module>
+    <module>cli/demo</module>
     <module>cli</module>
     <module>deploy</module>
     <module>verify/system</module>

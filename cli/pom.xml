@@ -43,6 +43,10 @@
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-demo</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-store-azure-blob</artifactId>
       <scope>runtime</scope>
     </dependency>

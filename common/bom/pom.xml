@@ -155,6 +155,11 @@
         <artifactId>mandate-tls</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-demo</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

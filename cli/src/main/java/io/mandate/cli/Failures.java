@@ -2,10 +2,10 @@ package io.mandate.cli;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.NodeException;
-import io.mandate.cli.command.SettingException;
-import io.mandate.cli.command.Terminal;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.NodeException;
+import io.mandate.cli.support.SettingException;
+import io.mandate.cli.support.Terminal;
 import io.mandate.election.store.StoreException;
 import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;

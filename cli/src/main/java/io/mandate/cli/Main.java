@@ -1,10 +1,10 @@
 package io.mandate.cli;
 
-import io.mandate.cli.command.ClientLoop;
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.LiteralArguments;
-import io.mandate.cli.command.Terminal;
-import io.mandate.cli.demo.OwnJvm;
+import io.mandate.cli.support.ClientLoop;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.LiteralArguments;
+import io.mandate.cli.support.Terminal;
+import io.mandate.demo.OwnJvm;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.PrintStream;
@@ -52,7 +52,7 @@ public final class Main implements Runnable {
 
     /** Reads and writes UTF-8, whatever the JVM's locale. */
     public static void main(String[] arguments) {
-        OwnJvm.endWithStarter();
+        OwnJvm.endWithStarter(ExitCode.FAILED);
         // picocli would load these types for each command, and no option has one without a converter of ours.
         System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
         OutputFile output = new OutputFile(FileDescriptor.out);

@@ -1,9 +1,9 @@
 package io.mandate.cli;
 
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.Spelling;
-import io.mandate.cli.command.Terminal;
-import io.mandate.cli.command.WrongValue;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Spelling;
+import io.mandate.cli.support.Terminal;
+import io.mandate.cli.support.WrongValue;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.stream.Stream;

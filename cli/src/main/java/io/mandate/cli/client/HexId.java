@@ -4,14 +4,14 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** An id as all commands print it: hexadecimal, unsigned. */
-abstract class HexId implements ITypeConverter<Long> {
-    static final class Lease extends HexId {
+public abstract class HexId implements ITypeConverter<Long> {
+    public static final class Lease extends HexId {
         Lease() {
             super("a lease id", "mandate lease grant");
         }
     }
 
-    static final class Member extends HexId {
+    public static final class Member extends HexId {
         Member() {
             super("a member's id", "mandate member list");
         }

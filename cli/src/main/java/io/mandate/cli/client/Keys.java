@@ -7,7 +7,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The keys of a command: one, or all with a prefix. */
-final class Keys {
+public final class Keys {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     String key;
 
@@ -15,13 +15,13 @@ final class Keys {
     boolean prefix;
 
     /** First key and range end, as in etcd's protocol. */
-    record WireRange(ByteString key, ByteString rangeEnd) {}
+    public record WireRange(ByteString key, ByteString rangeEnd) {}
 
-    WireRange range() {
+    public WireRange range() {
         return range(key, prefix);
     }
 
-    static WireRange range(String key, boolean prefix) {
+    public static WireRange range(String key, boolean prefix) {
         KeyRange keys = prefix ? KeyRange.prefix(Bytes.utf8(key)) : KeyRange.single(Bytes.utf8(key));
         return new WireRange(
                 ByteString.copyFrom(keys.key().sharedArray()),

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
 /** Why one member of a store did not answer a request, in plain words: gRPC's own are "io exception". */
-final class MemberFailure extends Exception {
+public final class MemberFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
     private static final String NO_LEADER = "etcdserver: no leader";
@@ -39,7 +39,7 @@ final class MemberFailure extends Exception {
     }
 
     /** A failure on this side has a cause, which describes it better. */
-    static String words(Status status) {
+    public static String words(Status status) {
         Throwable cause = status.getCause();
         while (cause != null && cause.getCause() != null) {
             cause = cause.getCause();

@@ -1,9 +1,9 @@
 package io.mandate.cli.client;
 
-import io.mandate.cli.command.Bounds;
-import io.mandate.cli.command.DurationConverter;
-import io.mandate.cli.command.EndpointOptions;
-import io.mandate.cli.command.Output;
+import io.mandate.cli.support.Bounds;
+import io.mandate.cli.support.DurationConverter;
+import io.mandate.cli.support.EndpointOptions;
+import io.mandate.cli.support.Output;
 import io.mandate.store.etcd.EtcdOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of every command that sends requests to a store. */
-class RequestOptions {
+public class RequestOptions {
     /** A longer one is most likely a mistake. */
     private static final Duration TIMEOUT_MAX = Duration.ofHours(24);
 
@@ -24,18 +24,18 @@ class RequestOptions {
             converter = DurationConverter.class,
             defaultValue = "5s",
             description = "Timeout of one request over all endpoints that it tries (default: ${DEFAULT-VALUE}).")
-    Duration timeout;
+    public Duration timeout;
 
     @Mixin
-    Output output;
+    public Output output;
 
     /** Connects to a group, or to group 0 if none is given. */
-    final StoreClient connect(@Nullable Integer group) {
+    public final StoreClient connect(@Nullable Integer group) {
         return new StoreClient(options(group), timeout);
     }
 
     /** May ask for a password. */
-    final EtcdOptions options(@Nullable Integer group) {
+    public final EtcdOptions options(@Nullable Integer group) {
         Bounds.positive("--timeout", timeout, TIMEOUT_MAX);
         int number = group == null ? 0 : group;
         Bounds.within("--group", number, 0, EtcdOptions.GROUP_MAX);

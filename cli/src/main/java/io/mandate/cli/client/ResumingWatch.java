@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  * revision that can continue in the next fragment are kept until that has arrived, and dropped if the stream breaks
  * before. So the caller gets each revision whole, once, and without gaps. Confined to one thread.
  */
-final class ResumingWatch {
+public final class ResumingWatch {
     /** One request, and an unbounded number of answers. */
     private static final MethodDescriptor<WatchRequest, WatchResponse> WATCH = WatchGrpc.getWatchMethod().toBuilder()
             .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
@@ -57,7 +57,7 @@ final class ResumingWatch {
      * @param revision the first revision to report, or 0 for changes from now on
      * @param notices receives a line when the watch waits, is interrupted, or resumes
      */
-    ResumingWatch(StoreClient client, Keys.WireRange keys, long revision, Consumer<String> notices) {
+    public ResumingWatch(StoreClient client, Keys.WireRange keys, long revision, Consumer<String> notices) {
         this.client = client;
         this.keys = keys;
         this.next = revision;
@@ -71,7 +71,7 @@ final class ResumingWatch {
      * @throws StatusRuntimeException if no member can be reached at the start; OUT_OF_RANGE if the next revision has
      *     been compacted; or the store's refusal
      */
-    void run(Predicate<Event> events) {
+    public void run(Predicate<Event> events) {
         boolean begun = false;
         boolean waited = false;
         while (!finished) {
@@ -183,7 +183,7 @@ final class ResumingWatch {
     }
 
     /** The statuses that etcd's own client retries, and that of a server which is stopping. */
-    static boolean isWorthResuming(Status status) {
+    public static boolean isWorthResuming(Status status) {
         return switch (status.getCode()) {
             case UNAVAILABLE, INTERNAL, CANCELLED -> true;
             default -> false;

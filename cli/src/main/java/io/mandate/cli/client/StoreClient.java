@@ -13,9 +13,12 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.mandate.cli.command.ClientLoop;
-import io.mandate.cli.command.SettingException;
+import io.mandate.cli.support.ClientLoop;
+import io.mandate.cli.support.SettingException;
 import io.mandate.etcdapi.KVGrpc;
+import io.mandate.etcdapi.LeaseGrpc;
+import io.mandate.etcdapi.LeaseKeepAliveRequest;
+import io.mandate.etcdapi.LeaseKeepAliveResponse;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.store.etcd.Endpoint;
 import io.mandate.store.etcd.EtcdOptions;
@@ -61,6 +64,12 @@ public final class StoreClient implements AutoCloseable {
             .setCountOnly(true)
             .build();
 
+    /** A stream that ends after the first renewal. */
+    public static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> RENEWAL =
+            LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
+                    .setType(MethodDescriptor.MethodType.UNARY)
+                    .build();
+
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
     private final List<Member> members = new ArrayList<>();
     private final long timeoutNanos;
@@ -69,7 +78,7 @@ public final class StoreClient implements AutoCloseable {
     private int current;
 
     /** One endpoint; its channel names the group. */
-    record Member(String address, Channel channel) {}
+    public record Member(String address, Channel channel) {}
 
     /** How a request may be sent. */
     private enum Kind {
@@ -100,12 +109,12 @@ public final class StoreClient implements AutoCloseable {
     }
 
     /** Names the group in each call. */
-    static ClientInterceptor toGroup(int group) {
+    public static ClientInterceptor toGroup(int group) {
         return attaching("mandate-group", group == 0 ? "" : Integer.toString(group));
     }
 
     /** Makes members refuse at once what they cannot do without a leader. */
-    static ClientInterceptor requiringLeader() {
+    public static ClientInterceptor requiringLeader() {
         return attaching("hasleader", "true");
     }
 
@@ -123,22 +132,22 @@ public final class StoreClient implements AutoCloseable {
     }
 
     /** Sends a request that changes nothing, or the same however often it is applied. */
-    <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
+    public <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
         return answered(method, request, Kind.READ, new Metadata());
     }
 
     /** As {@link #read}, from a member's local copy, which may lag behind and needs no leader. */
-    <Q, A> A readLocally(MethodDescriptor<Q, A> method, Q request) {
+    public <Q, A> A readLocally(MethodDescriptor<Q, A> method, Q request) {
         return answered(method, request, Kind.LOCAL_READ, new Metadata());
     }
 
     /** Sends a request that takes effect at most once. */
-    <Q, A> A write(MethodDescriptor<Q, A> method, Q request) {
+    public <Q, A> A write(MethodDescriptor<Q, A> method, Q request) {
         return write(method, request, new Metadata());
     }
 
     /** As {@link #write(MethodDescriptor, Object)}, with metadata. */
-    <Q, A> A write(MethodDescriptor<Q, A> method, Q request, Metadata metadata) {
+    public <Q, A> A write(MethodDescriptor<Q, A> method, Q request, Metadata metadata) {
         return answered(method, request, Kind.WRITE, metadata);
     }
 
@@ -168,7 +177,7 @@ public final class StoreClient implements AutoCloseable {
      * @param patient whether to wait also if all members refuse connections, instead of failing as a request would
      * @param unable is called once, with the reason, if there is none yet
      */
-    Member awaitAble(boolean patient, Consumer<String> unable) {
+    public Member awaitAble(boolean patient, Consumer<String> unable) {
         long firstEndNanos = System.nanoTime() + timeoutNanos;
         for (int rounds = 0; ; rounds++) {
             try {
@@ -193,7 +202,7 @@ public final class StoreClient implements AutoCloseable {
     }
 
     /** The member that has answered the last request. */
-    Member lastAnswering() {
+    public Member lastAnswering() {
         return members.get(current);
     }
 

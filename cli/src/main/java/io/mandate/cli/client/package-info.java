@@ -1,4 +1,4 @@
-/** Commands that talk to a running store: for people, aligned tables; for scripts, {@code --json}. */
+/** How commands talk to a running store: endpoints, failover, timeouts and watches that resume. */
 @NullMarked
 package io.mandate.cli.client;
 

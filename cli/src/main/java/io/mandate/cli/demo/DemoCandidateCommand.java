@@ -1,10 +1,9 @@
 package io.mandate.cli.demo;
 
-import io.mandate.cli.command.DurationConverter;
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.Logging;
-import io.mandate.election.guard.file.FileGuard;
-import io.mandate.election.store.LeaseStore;
+import io.mandate.cli.support.DurationConverter;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Logging;
+import io.mandate.demo.ChildProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -35,10 +34,7 @@ public final class DemoCandidateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Logging.silence();
-        Ledger ledger = guarded ? new FileLedger(FileGuard.at(path)) : new PlainFileLedger(path);
-        try (LeaseStore connected = DemoStore.connect(store)) {
-            new LedgerKeeper(ledger).run(connected, election, candidate, ttl);
-        }
+        ChildProcesses.candidate(store, election, candidate, ttl, path, guarded);
         return ExitCode.OK;
     }
 }

@@ -1,10 +1,11 @@
 package io.mandate.cli.demo;
 
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.Logging;
-import io.mandate.cli.command.SettingException;
-import java.io.IOException;
-import java.time.Duration;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Logging;
+import io.mandate.cli.support.SettingException;
+import io.mandate.cli.support.Terminal;
+import io.mandate.demo.Demo;
+import io.mandate.demo.UnusableAddressException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,13 +32,11 @@ import picocli.CommandLine.Spec;
                     + "to it. They leave some records there.",
             "",
             "A busy machine takes longer, and the demo prints what it is waiting for. If a leader cannot renew its "
-                    + "term in time, the scene starts again with a longer time to live. The demo gives up after ten "
+                    + "term in time, the scene starts again with a longer TTL. The demo gives up after ten "
                     + "minutes."
         },
         mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
-    private static final int NODES = 3;
-
     @Spec
     private CommandSpec spec;
 
@@ -59,42 +58,15 @@ public final class DemoCommand implements Callable<Integer> {
             throw new SettingException("--tls is for the demo's own nodes: a --store has TLS by its address");
         }
         Logging.silence();
-        Timeline timeline = new Timeline(spec.commandLine().getOut());
-        Waiting waiting = new Waiting(timeline);
-        Runtime.getRuntime().addShutdownHook(new Thread(waiting::stop, "demo-stop"));
-        try (DemoNodes nodes = startStore(timeline, waiting)) {
-            Attempt.Retry retry = (lost, next) -> {
-                waiting.requireTime("a term that is renewed in time");
-                timeline.note(
-                        "%s because this machine is busy: starting the scene again with a time to live of %d ms",
-                        String.valueOf(lost.getMessage()), next.ttl().toMillis());
-                nodes.startKilled();
-            };
-            Duration ttlMin = store == null ? Duration.ZERO : DemoStore.ttlMin(store);
-            if (partitions) {
-                Attempt.until(ttlMin, attempt -> PartitionedDemo.show(timeline, waiting, nodes, attempt), retry);
-            } else {
-                LedgerDemo demo = new LedgerDemo(timeline, waiting, nodes);
-                Attempt.until(ttlMin, demo::guarded, retry);
-                Attempt.until(ttlMin, demo::unguarded, retry);
-            }
-        } catch (DemoException failed) {
-            timeline.check(false, "%s", String.valueOf(failed.getMessage()));
+        try {
+            boolean held =
+                    new Demo(partitions, tls, store).show(spec.commandLine().getOut(), Terminal.OUTPUT.isPresent());
+            return held ? ExitCode.OK : ExitCode.NO;
+        } catch (UnusableAddressException refused) {
+            throw new SettingException("--store: " + refused.getMessage());
         } catch (InterruptedException asked) {
             // A signal ended the demo, and determines the exit code.
             return ExitCode.FAILED;
         }
-        timeline.note("%s", timeline.allHeld() ? "every step held" : "a step did not hold");
-        return timeline.allHeld() ? ExitCode.OK : ExitCode.NO;
-    }
-
-    private DemoNodes startStore(Timeline timeline, Waiting waiting) throws IOException, InterruptedException {
-        if (store != null) {
-            return DemoNodes.none(store, waiting);
-        }
-        timeline.note("starting three nodes: a replicated store%s", tls ? ", with mutual TLS" : "");
-        DemoNodes nodes = DemoNodes.start(NODES, tls, waiting);
-        timeline.note("the nodes serve clients at %s", String.join(", ", nodes.endpoints()));
-        return nodes;
     }
 }

@@ -1,5 +1,5 @@
 /**
- * {@code mandate demo}: a cluster and candidates as processes, and a leader that is stopped in the middle of a write.
+ * The options of {@code mandate demo} and of the processes that it starts. The scenes are in {@code io.mandate.demo}.
  */
 @NullMarked
 package io.mandate.cli.demo;

@@ -1,7 +1,7 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.command.DurationConverter;
-import io.mandate.cli.command.SettingException;
+import io.mandate.cli.support.DurationConverter;
+import io.mandate.cli.support.SettingException;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.Fields;
-import io.mandate.cli.command.Output;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Fields;
+import io.mandate.cli.support.Output;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.Leadership;

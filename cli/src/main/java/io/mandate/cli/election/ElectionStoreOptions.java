@@ -1,8 +1,8 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.command.ClientLoop;
-import io.mandate.cli.command.EndpointOptions;
-import io.mandate.cli.command.SettingException;
+import io.mandate.cli.support.ClientLoop;
+import io.mandate.cli.support.EndpointOptions;
+import io.mandate.cli.support.SettingException;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;

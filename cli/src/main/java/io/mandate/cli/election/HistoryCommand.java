@@ -1,9 +1,9 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.Fields;
-import io.mandate.cli.command.Output;
-import io.mandate.cli.command.Table;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Fields;
+import io.mandate.cli.support.Output;
+import io.mandate.cli.support.Table;
 import io.mandate.election.TermRecord;
 import io.mandate.election.internal.history.TermHistory;
 import java.time.Duration;

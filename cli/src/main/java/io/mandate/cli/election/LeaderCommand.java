@@ -1,9 +1,9 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.Fields;
-import io.mandate.cli.command.Output;
-import io.mandate.cli.command.SettingException;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Fields;
+import io.mandate.cli.support.Output;
+import io.mandate.cli.support.SettingException;
 import io.mandate.election.Election;
 import io.mandate.election.Leader;
 import java.time.Duration;

@@ -1,8 +1,9 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.command.DurationConverter;
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.SettingException;
+import io.mandate.cli.supervise.SupervisedCommand;
+import io.mandate.cli.support.DurationConverter;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.SettingException;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.command.DurationConverter;
-import io.mandate.cli.command.ExitCode;
-import io.mandate.cli.command.Fields;
-import io.mandate.cli.command.Output;
-import io.mandate.cli.command.SettingException;
+import io.mandate.cli.support.DurationConverter;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Fields;
+import io.mandate.cli.support.Output;
+import io.mandate.cli.support.SettingException;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;

@@ -1,6 +1,6 @@
 package io.mandate.cli.top;
 
-import io.mandate.cli.command.Fields;
+import io.mandate.cli.support.Fields;
 import java.math.BigDecimal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

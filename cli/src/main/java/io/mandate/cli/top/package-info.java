@@ -1,4 +1,4 @@
-/** The figures of {@code mandate top}: read from the nodes' metrics, compared, and drawn. */
+/** {@code mandate top}: figures that are read from the nodes' metrics, compared, and drawn. */
 @NullMarked
 package io.mandate.cli.top;
 

@@ -2,6 +2,7 @@ package io.mandate.cli.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.demo.OwnJvm;
 import io.mandate.server.FreePorts;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;

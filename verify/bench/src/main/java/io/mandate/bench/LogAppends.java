@@ -16,7 +16,8 @@ import org.HdrHistogram.Histogram;
  * Measures the log of a node: batches with an entry of 200 bytes for each group, one after the other, as a node writes
  * them under load. Prints their number per second, and their latency.
  *
- * <pre>java -cp "verify/bench/target/classes:$(cat verify/bench/target/class-path)" io.mandate.bench.LogAppends [DIRECTORY [SECONDS]]
+ * <pre>
+ * java -cp "verify/bench/target/classes:$(cat verify/bench/target/class-path)" io.mandate.bench.LogAppends [DIRECTORY [SECONDS]]
  * </pre>
  */
 final class LogAppends {

@@ -36,6 +36,7 @@ class TextsTest {
             "library/stores/s3",
             "library/stores/zookeeper",
             "server/node",
+            "cli/demo",
             "cli");
 
     /** Shorter parts of messages, such as " is not between 1 and ", are phrases. */

@@ -18,7 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Measures election libraries on the same servers, in turn, and prints a table. Started by {@code verify/bench/elections}. */
+/**
+ * Measures election libraries on the same servers, in turn, and prints a table. Started by
+ * {@code verify/bench/elections}.
+ */
 @Command(
         name = "verify/bench/elections",
         mixinStandardHelpOptions = true,

@@ -1,6 +1,6 @@
 package io.mandate.verify.election;
 
-import io.mandate.cli.demo.LedgerKeeper;
+import io.mandate.demo.LedgerKeeper;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
 import java.time.Duration;

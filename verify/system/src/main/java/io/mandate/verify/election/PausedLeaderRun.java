@@ -1,7 +1,7 @@
 package io.mandate.verify.election;
 
-import io.mandate.cli.demo.CandidateProcess;
-import io.mandate.cli.demo.Ledger;
+import io.mandate.demo.CandidateProcess;
+import io.mandate.demo.Ledger;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees.Expiry;
 import io.mandate.election.store.Stores;

@@ -1,6 +1,6 @@
 package io.mandate.verify.election;
 
-import io.mandate.cli.demo.Ledger;
+import io.mandate.demo.Ledger;
 import io.mandate.election.Term;
 import java.io.IOException;
 import java.net.URI;

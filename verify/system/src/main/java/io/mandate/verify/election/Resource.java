@@ -1,8 +1,8 @@
 package io.mandate.verify.election;
 
-import io.mandate.cli.demo.FileLedger;
-import io.mandate.cli.demo.Ledger;
-import io.mandate.cli.demo.PlainFileLedger;
+import io.mandate.demo.FileLedger;
+import io.mandate.demo.Ledger;
+import io.mandate.demo.PlainFileLedger;
 import io.mandate.election.guard.file.FileGuard;
 import io.mandate.election.guard.http.ObjectGuard;
 import io.mandate.election.guard.jdbc.JdbcGuard;

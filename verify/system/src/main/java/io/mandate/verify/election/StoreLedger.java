@@ -1,6 +1,6 @@
 package io.mandate.verify.election;
 
-import io.mandate.cli.demo.Ledger;
+import io.mandate.demo.Ledger;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.store.Entry;

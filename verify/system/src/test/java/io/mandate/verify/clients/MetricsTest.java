@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mandate serves each metric of etcd with the same type, or docs/server/etcd-compatibility.md says why not; never both. */
+/**
+ * Mandate serves each metric of etcd with the same type, or docs/server/etcd-compatibility.md says why not; never both.
+ */
 @Tag("integration")
 @Timeout(300)
 class MetricsTest {

@@ -36,12 +36,13 @@ record Dashboard(List<String> queries) {
 
     /** Reads a file of the directory {@code dashboards}. */
     static Dashboard read(String file) throws IOException {
-        return new Dashboard(queriesIn("", JsonParser.parseString(Files.readString(Path.of("../../deploy/grafana", file))))
-                .map(query -> query.replaceAll("\\$\\{(\\w+)}", "\\$$1")
-                        .replace("$job", Prometheus.JOB)
-                        .replaceAll("\\$__\\w+", "1m")
-                        .replaceAll("\\$[a-z]\\w*", ".*"))
-                .toList());
+        return new Dashboard(
+                queriesIn("", JsonParser.parseString(Files.readString(Path.of("../../deploy/grafana", file))))
+                        .map(query -> query.replaceAll("\\$\\{(\\w+)}", "\\$$1")
+                                .replace("$job", Prometheus.JOB)
+                                .replaceAll("\\$__\\w+", "1m")
+                                .replaceAll("\\$[a-z]\\w*", ".*"))
+                        .toList());
     }
 
     private static Stream<String> queriesIn(String name, JsonElement value) {

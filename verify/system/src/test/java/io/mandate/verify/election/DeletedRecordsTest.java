@@ -3,8 +3,8 @@ package io.mandate.verify.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.cli.demo.FileLedger;
-import io.mandate.cli.demo.Ledger;
+import io.mandate.demo.FileLedger;
+import io.mandate.demo.Ledger;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;

@@ -65,8 +65,8 @@ import java.util.stream.Stream;
 
 /**
  * Random requests of six users, of root and of strangers, between which root changes users, roles and permissions. It
- * leaves out what docs/server/etcd-compatibility.md lists as deliberate differences: two permissions of a role with one first
- * key, watches without an end, empty ranges of users, and transactions of strangers.
+ * leaves out what docs/server/etcd-compatibility.md lists as deliberate differences: two permissions of a role with one
+ * first key, watches without an end, empty ranges of users, and transactions of strangers.
  */
 public final class RequestsOfUsers {
     public static final String ROOT = "root";

@@ -1,0 +1,55 @@
+package io.mandate.demo;
+
+import io.mandate.election.guard.file.FileGuard;
+import io.mandate.election.partition.PartitionMembership;
+import io.mandate.election.partition.PartitionedWorkload;
+import io.mandate.election.store.LeaseStore;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** What the processes do that the demo starts. Each takes orders from its standard input, and ends with it. */
+public final class ChildProcesses {
+    static final int PARTITIONS = 60;
+
+    private ChildProcesses() {}
+
+    /** Campaigns, and writes the ledger at {@code path} while it leads. */
+    public static void candidate(
+            String store, String election, String candidate, Duration ttl, Path path, boolean guarded)
+            throws Exception {
+        Ledger ledger = guarded ? new FileLedger(FileGuard.at(path)) : new PlainFileLedger(path);
+        try (LeaseStore connected = DemoStore.connect(store)) {
+            new LedgerKeeper(ledger).run(connected, election, candidate, ttl);
+        }
+    }
+
+    /** Joins the workload, and counts in a ledger in {@code directory} for each partition that it owns. */
+    public static void member(String store, String workload, String member, Duration ttl, Path directory)
+            throws Exception {
+        PartitionLedgers ledgers = new PartitionLedgers(directory);
+        try (LeaseStore connected = DemoStore.connect(store);
+                PartitionMembership share = PartitionedWorkload.of(connected, workload, PARTITIONS)
+                        .member(member)
+                        .ttl(ttl)
+                        .rebalanceDelay(Duration.ofMillis(200))
+                        .join(ledgers::count)) {
+            share.joined().get();
+            PartitionLedgers.report("joined");
+            obey(ledgers);
+        }
+    }
+
+    private static void obey(PartitionLedgers ledgers) throws Exception {
+        BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String order = orders.readLine(); order != null; order = orders.readLine()) {
+            if (order.equals("hold")) {
+                ledgers.hold();
+            } else {
+                ledgers.goOn();
+            }
+        }
+    }
+}

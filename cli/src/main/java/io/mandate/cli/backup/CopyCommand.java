@@ -1,0 +1,136 @@
+package io.mandate.cli.backup;
+
+import io.mandate.cli.client.Keys;
+import io.mandate.cli.client.StoreClient;
+import io.mandate.cli.support.Bounds;
+import io.mandate.cli.support.EndpointOptions;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Fields;
+import io.mandate.cli.support.Output;
+import io.mandate.cli.support.Progress;
+import io.mandate.cli.support.SettingException;
+import io.mandate.etcdapi.DeleteRangeRequest;
+import io.mandate.etcdapi.KVGrpc;
+import io.mandate.etcdapi.RangeRequest;
+import io.mandate.etcdapi.RangeResponse;
+import io.mandate.etcdapi.ResponseHeader;
+import io.mandate.store.etcd.EtcdOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code mandate copy}. */
+@Command(
+        name = "copy",
+        description = {
+            "Copy the keys of a running store into another one, and then each change: from etcd to Mandate, or "
+                    + "back. Prints a line whenever the copy is level. To move: stop the writers, wait for that "
+                    + "line, and start them on the other store.",
+            "",
+            "An address can have certificates and a user, as in "
+                    + "https://a:2379,b:2379?cacert=FILE&cert=FILE&key=FILE&user=NAME&password-file=FILE.",
+            "Revisions, history and users are not copied."
+        },
+        mixinStandardHelpOptions = true)
+public final class CopyCommand implements Callable<Integer> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private Output output;
+
+    @Option(names = "--from", paramLabel = "ADDRESS", required = true, description = "The store to read.")
+    private String from;
+
+    @Option(names = "--to", paramLabel = "ADDRESS", required = true, description = "The store to write.")
+    private String to;
+
+    @Option(names = "--from-group", paramLabel = "N", description = "Of a store with several (0).")
+    private int fromGroup;
+
+    @Option(names = "--to-group", paramLabel = "N", description = "Of a store with several (0).")
+    private int toGroup;
+
+    @Option(names = "--prefix", paramLabel = "KEY", description = "Only the keys that start so.")
+    private String prefix = "";
+
+    @Option(names = "--overwrite", description = "Delete those keys at the destination first; else it must have none.")
+    private boolean overwrite;
+
+    @Option(
+            names = "--leases",
+            description = "Copy keys on leases too, with their leases. Not for elections: their queues would "
+                    + "change their order.")
+    private boolean leases;
+
+    @Option(names = "--until-level", description = "End when the copy is level for the first time.")
+    private boolean untilLevel;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Keys.WireRange keys = Keys.range(prefix, true);
+        RangeRequest count = RangeRequest.newBuilder()
+                .setKey(keys.key())
+                .setRangeEnd(keys.rangeEnd())
+                .setCountOnly(true)
+                .build();
+        try (StoreClient source = connect("--from", from, fromGroup);
+                StoreClient destination = connect("--to", to, toGroup)) {
+            RangeResponse offered = source.read(KVGrpc.getRangeMethod(), count);
+            ResponseHeader origin = offered.getHeader();
+            RangeResponse present = destination.read(KVGrpc.getRangeMethod(), count);
+            if (origin.getClusterId() == present.getHeader().getClusterId() && fromGroup == toGroup) {
+                throw new SettingException("--from and --to have the same cluster id: if they are two stores,"
+                        + " found one with another --initial-cluster-token");
+            }
+            if (present.getCount() > 0 && offered.getCount() == 0) {
+                throw new SettingException(
+                        "--from has no such keys, and --to has " + present.getCount() + ": are they swapped?");
+            }
+            if (present.getCount() > 0 && !overwrite) {
+                throw new SettingException(
+                        "--to has " + present.getCount() + " such keys already: --overwrite deletes them");
+            }
+            if (present.getCount() > 0) {
+                destination.write(
+                        KVGrpc.getDeleteRangeMethod(),
+                        DeleteRangeRequest.newBuilder()
+                                .setKey(keys.key())
+                                .setRangeEnd(keys.rangeEnd())
+                                .build());
+            }
+            if (present.getHeader().getRevision() < origin.getRevision()) {
+                notice("the destination's revisions, and so its fencing tokens, are below the source's. Before"
+                        + " elections move, see 'Moving from etcd' in docs/server/operations.md");
+            }
+            CopyWriter writer = new CopyWriter(source, destination, leases);
+            new KeyspaceCopy(source, keys, writer, this::notice)
+                    .run(new Progress(spec.commandLine().getErr()), revision -> level(revision, writer));
+            return ExitCode.OK;
+        }
+    }
+
+    private static StoreClient connect(String option, String address, int group) {
+        Bounds.within(option + "-group", group, 0, EtcdOptions.GROUP_MAX);
+        return new StoreClient(EndpointOptions.parse(option, List.of(address)).withGroup(group), TIMEOUT);
+    }
+
+    private boolean level(long revision, CopyWriter writer) {
+        output.print(
+                writer.addCounts(new Fields().withExact("revision", revision)),
+                "level with revision " + revision + " of the source: " + writer.summary());
+        return !untilLevel;
+    }
+
+    private void notice(String text) {
+        spec.commandLine().getErr().println("mandate: " + text);
+        spec.commandLine().getErr().flush();
+    }
+}

@@ -1,0 +1,125 @@
+package io.mandate.cli.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mandate.cli.node.MemberFlags;
+import io.mandate.cli.support.Bounds;
+import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Fields;
+import io.mandate.cli.support.Logging;
+import io.mandate.cli.support.NodeException;
+import io.mandate.cli.support.Output;
+import io.mandate.cli.support.Progress;
+import io.mandate.keyspace.api.Recovery;
+import io.mandate.server.InitialCluster;
+import io.mandate.server.backup.BackupFile;
+import io.mandate.server.backup.Restore;
+import io.mandate.server.files.DiskFault;
+import io.mandate.server.log.FailedLogException;
+import io.mandate.server.raft.IdentityException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code mandate snapshot restore}. */
+@Command(
+        name = "restore",
+        description = {
+            "Make the data directory of one member of a new cluster, which may have any size. Run this for each "
+                    + "member, with the same file and options. Stop all members of the old cluster first.",
+            "If a cluster was started from this file before, use another --initial-cluster-token.",
+            "",
+            "By default all leases end, and revisions go on above every one that the old cluster can have "
+                    + "reached, so no guard sees a smaller fencing token than before."
+        },
+        mixinStandardHelpOptions = true)
+final class RestoreCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private Output output;
+
+    @Parameters(paramLabel = "FILE", description = "The snapshot.")
+    private Path file;
+
+    @Mixin
+    private MemberFlags member;
+
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "N",
+            description = "Raise the revision by exactly so much (by default to the time in microseconds). Fencing "
+                    + "tokens are only safe if that is more than all writes since the snapshot.")
+    private @Nullable Long bump;
+
+    @Option(
+            names = "--mark-compacted",
+            description = "Compact the history, so that caches which watch, as Kubernetes', read again.")
+    private boolean markCompacted;
+
+    @Option(
+            names = "--keep-leases",
+            description = "Keep leases and their keys. Candidates then keep their old fencing tokens, which guards "
+                    + "may refuse.")
+    private boolean keepLeases;
+
+    @Override
+    public Integer call() {
+        Logging.silence();
+        Recovery recovery = new Recovery(
+                bump == null ? Recovery.BY_CLOCK : Bounds.within("--bump-revision", bump, 0, Recovery.BUMP_MAX),
+                markCompacted,
+                keepLeases);
+        InitialCluster cluster = member.toCluster(null);
+        try (Progress progress = new Progress(spec.commandLine().getErr())) {
+            long size = Files.size(file);
+            BackupFile backup = BackupFile.open(file, read -> progress.bytes("checking", read, size));
+            long clusterId = Restore.fromBackup(
+                    backup,
+                    recovery,
+                    cluster.stopped(member.dataDirectory(), backup.groups()),
+                    read -> progress.bytes("restoring", read, size));
+            progress.clear();
+            print(backup, Long.toHexString(clusterId), cluster);
+            return ExitCode.OK;
+        } catch (IOException failed) {
+            throw new NodeException("cannot restore: " + DiskFault.reason(failed));
+        } catch (UncheckedIOException failed) {
+            throw new NodeException(failed.getMessage() + ": " + DiskFault.reason(requireNonNull(failed.getCause())));
+        } catch (IdentityException | FailedLogException refused) {
+            throw new NodeException(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private void print(BackupFile backup, String clusterId, InitialCluster cluster) {
+        String members = new TreeMap<>(cluster.peerUrls())
+                .entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
+        output.print(
+                new Fields()
+                        .with("taken", backup.taken().toString())
+                        .with("cluster", clusterId)
+                        .with("name", cluster.name())
+                        .with("dataDir", member.dataDirectory().toString())
+                        .with("initialCluster", members)
+                        .with("initialClusterToken", cluster.token())
+                        .with("groups", backup.groups()),
+                "restored the data of " + backup.taken() + " for cluster " + clusterId
+                        + "; every member must print this id. Start it with your other settings and:",
+                "mandate server --name " + cluster.name() + " --data-dir " + member.dataDirectory()
+                        + " --listen-peer-urls " + cluster.peerUrls().get(cluster.name()) + " --initial-cluster "
+                        + members
+                        + " --initial-cluster-token " + cluster.token() + " --groups " + backup.groups());
+    }
+}

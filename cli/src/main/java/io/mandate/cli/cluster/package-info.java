@@ -1,0 +1,5 @@
+/** Commands that show a cluster and change its members. */
+@NullMarked
+package io.mandate.cli.cluster;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package io.mandate.cli.node;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.mandate.cli.support.SettingException;
+import java.util.List;
+import java.util.Locale;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
+
+/** The option {@code --log-level} of commands that run a node. */
+final class LogLevel {
+    private static final List<String> LEVELS = List.of("debug", "info", "warn", "error");
+
+    @Option(
+            names = "--log-level",
+            paramLabel = "debug|info|warn|error",
+            description = "Least severe level that is logged (${DEFAULT-VALUE}).")
+    private String level;
+
+    LogLevel(String level) {
+        this.level = level;
+    }
+
+    /** Sets the level of this process. */
+    void apply() {
+        if (!LEVELS.contains(level.toLowerCase(Locale.ROOT))) {
+            throw new SettingException("--log-level '" + level + "' must be one of " + String.join(", ", LEVELS));
+        }
+        ((Logger) LoggerFactory.getLogger("io.mandate")).setLevel(Level.toLevel(level));
+    }
+}

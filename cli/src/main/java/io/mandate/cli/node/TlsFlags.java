@@ -1,0 +1,180 @@
+package io.mandate.cli.node;
+
+import io.mandate.cli.support.SettingException;
+import io.mandate.server.tls.TlsOptions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The settings for TLS, under etcd's names. */
+final class TlsFlags {
+    private static final List<String> VERSIONS = List.of("TLS1.2", "TLS1.3");
+
+    @Option(
+            names = "--cert-file",
+            paramLabel = "FILE",
+            description = "The certificate for client URLs with https, in PEM. Changed files are read again.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--key-file", paramLabel = "FILE", description = "Its private key.")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--trusted-ca-file",
+            paramLabel = "FILE",
+            description = "Clients need a certificate that one of these authorities has signed.")
+    private @Nullable Path authorities;
+
+    @Option(
+            names = "--client-cert-auth",
+            description = "A client without a token is the user with its certificate's common name.")
+    boolean certificateUsers;
+
+    @Option(names = "--client-crl-file", paramLabel = "FILE", description = "Revoked certificates of clients.")
+    private @Nullable Path revoked;
+
+    @Option(
+            names = "--client-cert-allowed-hostname",
+            paramLabel = "HOST",
+            split = ",",
+            description = "A client's certificate must be valid for one of these.")
+    private List<String> hostNames = new ArrayList<>();
+
+    @Option(names = "--auto-tls", description = "Encrypt clients' connections with a self-signed certificate.")
+    private boolean selfSigned;
+
+    @Option(
+            names = "--peer-cert-file",
+            paramLabel = "FILE",
+            description = "The certificate for the other members, valid for the host in this node's peer URL.")
+    private @Nullable Path peerCertificate;
+
+    @Option(names = "--peer-key-file", paramLabel = "FILE", description = "Its private key.")
+    private @Nullable Path peerKey;
+
+    @Option(
+            names = "--peer-trusted-ca-file",
+            paramLabel = "FILE",
+            description = "The authorities of the members' certificates.")
+    private @Nullable Path peerAuthorities;
+
+    @Option(
+            names = "--peer-client-cert-auth",
+            description = "Members check each other's certificates; with --peer-cert-file they always do.")
+    private boolean peersChecked;
+
+    @Option(names = "--peer-crl-file", paramLabel = "FILE", description = "Revoked certificates of members.")
+    private @Nullable Path peerRevoked;
+
+    @Option(
+            names = "--peer-cert-allowed-hostname",
+            paramLabel = "HOST",
+            split = ",",
+            description = "A member's certificate must also be valid for one of these.")
+    private List<String> peerHostNames = new ArrayList<>();
+
+    @Option(
+            names = "--peer-cert-allowed-cn",
+            paramLabel = "NAME",
+            split = ",",
+            description = "A member's certificate must have one of these common names.")
+    private List<String> peerCommonNames = new ArrayList<>();
+
+    @Option(
+            names = "--peer-auto-tls",
+            description = "Encrypt members' connections with a self-signed certificate; nobody is checked.")
+    private boolean peerSelfSigned;
+
+    @Option(
+            names = "--cipher-suites",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Those of TLS 1.2, by their IANA names (ECDHE with AES-GCM or ChaCha20).")
+    private List<String> cipherSuites = new ArrayList<>();
+
+    @Option(
+            names = "--tls-min-version",
+            paramLabel = "TLS1.2|TLS1.3",
+            description = "The oldest version (${DEFAULT-VALUE}).")
+    private String versionMin = "TLS1.2";
+
+    @Option(
+            names = "--tls-max-version",
+            paramLabel = "TLS1.2|TLS1.3",
+            description = "The newest version (${DEFAULT-VALUE}).")
+    private String versionMax = "TLS1.3";
+
+    @Nullable
+    TlsOptions forClients() {
+        requireAuthorities("--", authorities, certificateUsers || revoked != null || !hostNames.isEmpty());
+        return options(
+                "--",
+                certificate,
+                key,
+                selfSigned,
+                authorities == null ? null : new TlsOptions.Trust(authorities, revoked, hostNames, List.of()));
+    }
+
+    @Nullable
+    TlsOptions forPeers() {
+        requireAuthorities(
+                "--peer-",
+                peerAuthorities,
+                peersChecked || peerRevoked != null || !peerHostNames.isEmpty() || !peerCommonNames.isEmpty());
+        if (peerCertificate == null && peerAuthorities != null) {
+            throw new SettingException(
+                    "--peer-trusted-ca-file needs --peer-cert-file, which those authorities have signed");
+        }
+        return options(
+                "--peer-",
+                peerCertificate,
+                peerKey,
+                peerSelfSigned,
+                peerAuthorities == null
+                        ? null
+                        : new TlsOptions.Trust(peerAuthorities, peerRevoked, peerHostNames, peerCommonNames));
+    }
+
+    /** etcd would trust the public authorities, which sign for everybody. */
+    private static void requireAuthorities(String prefix, @Nullable Path given, boolean needed) {
+        if (needed && given == null) {
+            throw new SettingException(
+                    prefix + "client-cert-auth, revocation lists and allowed names need " + prefix + "trusted-ca-file");
+        }
+    }
+
+    private @Nullable TlsOptions options(
+            String prefix,
+            @Nullable Path chain,
+            @Nullable Path privateKey,
+            boolean automatic,
+            TlsOptions.@Nullable Trust trust) {
+        List<String> protocols = protocols();
+        if (chain == null && privateKey == null && !automatic && trust == null) {
+            return null;
+        }
+        if ((chain == null) != (privateKey == null) || (chain == null && !automatic)) {
+            throw new SettingException("TLS needs both " + prefix + "cert-file and " + prefix + "key-file");
+        }
+        // Go has two names for these suites.
+        List<String> suites = cipherSuites.stream()
+                .map(suite -> suite.endsWith("POLY1305") ? suite + "_SHA256" : suite)
+                .toList();
+        return new TlsOptions(chain, privateKey, trust, protocols, suites);
+    }
+
+    private List<String> protocols() {
+        int first = VERSIONS.indexOf(versionMin);
+        int last = VERSIONS.indexOf(versionMax);
+        if (first < 0 || last < first) {
+            throw new SettingException("--tls-min-version '" + versionMin + "' and --tls-max-version '" + versionMax
+                    + "' must be of " + VERSIONS + ", in this order");
+        }
+        if (first > 0 && !cipherSuites.isEmpty()) {
+            throw new SettingException("--cipher-suites are those of TLS 1.2, which --tls-min-version excludes");
+        }
+        return TlsOptions.PROTOCOLS.subList(first, last + 1);
+    }
+}

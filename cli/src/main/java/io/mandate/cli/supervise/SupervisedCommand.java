@@ -1,0 +1,106 @@
+package io.mandate.cli.supervise;
+
+import io.mandate.election.Term;
+import io.mandate.election.TermEnd;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A command that runs under a term and ends before the term, with all the processes that it started. It gets SIGTERM
+ * when less than a third of the time to live remains, which timely renewals prevent, and SIGKILL when a tenth remains.
+ * Processes that are left when the command has exited by itself are ended in the same way.
+ *
+ * <p>If this process is killed, at least the time between these two remains of the term, and the command may take that
+ * long to end. Confined to one thread, which must live as long as the command.
+ */
+public final class SupervisedCommand {
+    /** For the help of the commands that run one. */
+    public static final String DESCRIPTION = "The command and its arguments, after --.";
+
+    /** Why the command ended. */
+    public enum End {
+        /** It exited by itself. */
+        EXITED,
+        /** It was stopped because the term was ending. */
+        TERM_OVER,
+        /**
+         * It was stopped because this process was asked to end, or to hand over to a candidate with a higher priority.
+         */
+        ASKED
+    }
+
+    /** @param exitCode the command's own; above 128 if a signal ended it */
+    public record Result(End end, int exitCode) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(SupervisedCommand.class);
+
+    private final List<String> command;
+    private final Duration ttl;
+    private final Duration grace;
+
+    /** @param grace how long the command may take to end after SIGTERM while the term lasts */
+    public SupervisedCommand(List<String> command, Duration ttl, Duration grace) {
+        this.command = command;
+        this.ttl = ttl;
+        this.grace = grace;
+    }
+
+    /**
+     * Runs the command, and returns when none of its processes is left.
+     *
+     * @param release called with the reason when the command was stopped because its term was about to end
+     */
+    public Result run(Term term, Consumer<TermEnd> release, Map<String, String> environment)
+            throws InterruptedException {
+        long stopNanos = ttl.toNanos() / 3;
+        Duration killedPatience = Duration.ofNanos(Math.min(grace.toNanos(), stopNanos - reserveNanos()));
+        try (CommandProcesses processes = CommandProcesses.start(command, environment, killedPatience)) {
+            End end = await(processes.command(), term, stopNanos);
+            if (end == End.TERM_OVER) {
+                LOG.warn(
+                        "stopping-command pid={} token={} remaining-millis={}",
+                        processes.command().pid(),
+                        term.token(),
+                        term.remaining().toMillis());
+            }
+            long endNanos = System.nanoTime() + grace.toNanos();
+            processes.end(() ->
+                    Math.min(endNanos - System.nanoTime(), term.remaining().toNanos() - reserveNanos()));
+            if (end == End.TERM_OVER) {
+                // The command may have ended quickly, before the end of its term.
+                release.accept(TermEnd.STORE_UNREACHABLE);
+            }
+            return new Result(end, processes.command().exitValue());
+        }
+    }
+
+    private long reserveNanos() {
+        return ttl.toNanos() / 10;
+    }
+
+    /** Returns when the command has ended or must be stopped. */
+    private static End await(Process command, Term term, long stopNanos) throws InterruptedException {
+        BlockingQueue<End> signals = new LinkedBlockingQueue<>();
+        command.onExit().thenRun(() -> signals.add(End.EXITED));
+        term.resignRequested().thenRun(() -> signals.add(End.ASKED));
+        term.ended().thenRun(() -> signals.add(End.TERM_OVER));
+        while (true) {
+            long untilStopNanos = term.remaining().toNanos() - stopNanos;
+            End signal = signals.poll(Math.max(0, untilStopNanos), TimeUnit.NANOSECONDS);
+            if (signal != null) {
+                return signal;
+            }
+            // The term may have been renewed in the meantime.
+            if (term.remaining().toNanos() <= stopNanos) {
+                return End.TERM_OVER;
+            }
+        }
+    }
+}
