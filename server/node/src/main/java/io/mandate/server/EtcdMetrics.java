@@ -6,16 +6,17 @@ import io.mandate.server.meter.Labels;
 import io.mandate.server.meter.OperationCount;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.ApplyMeters;
-import io.mandate.server.raft.ClusterMembers;
-import io.mandate.server.raft.RaftHost;
-import io.mandate.server.raft.RaftReplica;
+import io.mandate.server.raft.MembershipService;
+import io.mandate.server.raft.group.RaftReplica;
+import io.mandate.server.raft.host.RaftHost;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
  * A node's metrics with etcd's names, types, labels and buckets, so that its dashboards and alerts work.
- * {@code docs/server/etcd-compatibility.md} lists those that are missing, with the reasons; a test compares both with an etcd.
+ * {@code docs/server/etcd-compatibility.md} lists those that are missing, with the reasons; a test compares both with
+ * an etcd.
  */
 final class EtcdMetrics {
     private final TextMetrics metrics;
@@ -86,7 +87,7 @@ final class EtcdMetrics {
                         .collect(Collectors.toMap(member -> Long.toHexString(member.getKey()), Map.Entry::getValue)));
     }
 
-    private void addGroup(RaftReplica replica, ClusterMembers members, long quotaBytes, Labels labels) {
+    private void addGroup(RaftReplica replica, MembershipService members, long quotaBytes, Labels labels) {
         metrics.gauge(
                 "etcd_server_has_leader",
                 "Whether a leader is known.",

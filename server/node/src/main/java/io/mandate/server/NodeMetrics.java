@@ -1,6 +1,6 @@
 package io.mandate.server;
 
-import io.mandate.server.raft.RaftHost;
+import io.mandate.server.raft.host.RaftHost;
 import io.mandate.server.raft.transport.TransportMeters;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;

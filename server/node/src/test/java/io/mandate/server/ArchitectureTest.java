@@ -1,5 +1,7 @@
 package io.mandate.server;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
@@ -13,7 +15,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheRaftPackageUsesTheCore = noClasses()
             .that()
-            .resideOutsideOfPackage("io.mandate.server.raft")
+            .resideOutsideOfPackage("io.mandate.server.raft..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.mandate.raft");
@@ -40,7 +42,7 @@ class ArchitectureTest {
             .layer("lease")
             .definedBy("io.mandate.server.lease")
             .layer("raft")
-            .definedBy("io.mandate.server.raft")
+            .definedBy(resideInAPackage("io.mandate.server.raft..").and(resideOutsideOfPackage("..raft.transport")))
             .layer("transport")
             .definedBy("io.mandate.server.raft.transport")
             .layer("log")

@@ -7,7 +7,7 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
-import io.mandate.server.raft.StoppedNode;
+import io.mandate.server.raft.host.StoppedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -33,7 +33,7 @@ import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.WorkerPools;
 import io.mandate.server.meter.OperationCount;
 import io.mandate.server.meter.Refusals;
-import io.mandate.server.raft.ClusterMembers;
+import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.Replica;
@@ -94,7 +94,7 @@ public final class EtcdApi implements AutoCloseable {
      */
     public EtcdApi(
             List<Group> groups,
-            ClusterMembers members,
+            MembershipService members,
             NodeReport.Source reports,
             RaftSettings raft,
             EtcdApiOptions options,
@@ -139,7 +139,7 @@ public final class EtcdApi implements AutoCloseable {
     private List<ServerServiceDefinition> services(
             Group group,
             int number,
-            ClusterMembers members,
+            MembershipService members,
             RequireLeaderStreams requireLeaderStreams,
             EtcdApiOptions options,
             ScheduledExecutorService scheduler) {

@@ -37,14 +37,14 @@ public final class ApplyMeters {
     private final Map<String, Histogram> succeeded = histogramsByOperation();
     private final Map<String, Histogram> refused = histogramsByOperation();
 
-    ApplyMeters() {}
+    public ApplyMeters() {}
 
     private static Map<String, Histogram> histogramsByOperation() {
         return EtcdOperationName.ALL.stream()
                 .collect(Collectors.toMap(operation -> operation, operation -> Histogram.exponential(0.0001, 2, 20)));
     }
 
-    void applied(Command command, Applied applied, long nanos) {
+    public void applied(Command command, Applied applied, long nanos) {
         if (nanos > SLOW_NANOS) {
             slow.increment();
         }

@@ -16,25 +16,25 @@ import java.util.UUID;
  */
 public record ClusterMember(long id, String peerUrl, boolean voter, UUID disk) {
     /** The disk of a member that was added and has not started yet. */
-    static final UUID NO_DISK = new UUID(0, 0);
+    public static final UUID NO_DISK = new UUID(0, 0);
 
     /**
      * The disk of a member with which the cluster began. Its incarnation is known to those that it has connected to,
-     * see {@link Identity}.
+     * see {@code Identity}.
      */
-    static final UUID FIRST_DISK = new UUID(0, 1);
+    public static final UUID FIRST_DISK = new UUID(0, 1);
 
     private static final int PORT_MAX = 65_535;
 
-    ClusterMember withPeerUrl(String url) {
+    public ClusterMember withPeerUrl(String url) {
         return new ClusterMember(id, url, voter, disk);
     }
 
-    ClusterMember withDisk(UUID newDisk) {
+    public ClusterMember withDisk(UUID newDisk) {
         return new ClusterMember(id, peerUrl, voter, newDisk);
     }
 
-    ClusterMember asVoter() {
+    public ClusterMember asVoter() {
         return new ClusterMember(id, peerUrl, true, disk);
     }
 
@@ -56,7 +56,7 @@ public record ClusterMember(long id, String peerUrl, boolean voter, UUID disk) {
     }
 
     /** The address in a {@linkplain #isPeerUrl peer URL}; its name is resolved for each connection. */
-    static InetSocketAddress address(String peerUrl) {
+    public static InetSocketAddress address(String peerUrl) {
         URI parsed = URI.create(peerUrl);
         return InetSocketAddress.createUnresolved(parsed.getHost(), parsed.getPort());
     }

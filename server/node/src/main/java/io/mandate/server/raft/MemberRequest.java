@@ -61,7 +61,7 @@ public record MemberRequest(Kind kind, long id, String peerUrl, UUID disk, boole
         return new MemberRequest(Kind.UPDATE, id, peerUrl, ClusterMember.NO_DISK, false);
     }
 
-    static MemberRequest join(String peerUrl, UUID disk) {
+    public static MemberRequest join(String peerUrl, UUID disk) {
         return new MemberRequest(Kind.JOIN, newId(), peerUrl, disk, false);
     }
 
@@ -71,11 +71,11 @@ public record MemberRequest(Kind kind, long id, String peerUrl, UUID disk, boole
         return id == 0 ? 1 : id;
     }
 
-    MemberRequest again() {
+    public MemberRequest again() {
         return new MemberRequest(kind, id, peerUrl, disk, true);
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         byte[] url = peerUrl.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(2 + 3 * Long.BYTES + url.length)
                 .put((byte) kind.code)
@@ -88,7 +88,7 @@ public record MemberRequest(Kind kind, long id, String peerUrl, UUID disk, boole
     }
 
     /** @throws IllegalArgumentException if there is no request */
-    static MemberRequest decode(ByteBuffer in) {
+    public static MemberRequest decode(ByteBuffer in) {
         try {
             Kind kind = Kind.ofCode(in.get());
             boolean repeated = in.get() != 0;

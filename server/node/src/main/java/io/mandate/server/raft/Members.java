@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * The members of the cluster, as they were decided: group 0 replicates them with its configuration, and the other
  * groups take them over. Who votes in a group at this moment is the group's {@link Configuration}, which follows these
- * members step by step: see {@link GroupMembers}.
+ * members step by step: see {@code ReconfigurationSteps}.
  *
  * @param version grows by one with each decision; 0 before a node knows any
  * @param list the members, in the order of their unsigned ids
@@ -25,18 +25,18 @@ import java.util.stream.Stream;
  */
 public record Members(long version, List<ClusterMember> list, List<Long> removed) implements Configuration.Details {
     /** Half of what a group can have: all members can be replaced at the same time. */
-    static final int MEMBERS_MAX = Configuration.MEMBERS_MAX / 2;
+    public static final int MEMBERS_MAX = Configuration.MEMBERS_MAX / 2;
 
     /** A node that was removed longer ago is rejected as unknown, and not told to end. */
-    static final int REMOVED_MAX = 1_000;
+    public static final int REMOVED_MAX = 1_000;
 
     /** What a node knows that waits to be added to a cluster. */
-    static final Members NONE = new Members(0, List.of(), List.of());
+    public static final Members NONE = new Members(0, List.of(), List.of());
 
     private static final int HEADER_BYTES = Long.BYTES + 1 + 2;
     private static final int MEMBER_BYTES = 3 * Long.BYTES + 1 + 1;
 
-    static final int BYTES_MAX = HEADER_BYTES
+    public static final int BYTES_MAX = HEADER_BYTES
             + Configuration.MEMBERS_MAX * (MEMBER_BYTES + PeerHello.URL_BYTES_MAX)
             + Long.BYTES * REMOVED_MAX;
 
@@ -58,7 +58,12 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
                 List.of());
     }
 
-    static Members of(Configuration configuration) {
+    /** The configuration with which each group of a new cluster begins: all its members vote. */
+    public static Configuration initialConfiguration(ReplicaOptions options) {
+        return new Configuration(List.copyOf(options.peers().keySet()), List.of(), initial(options));
+    }
+
+    public static Members of(Configuration configuration) {
         return configuration.details() instanceof Members members ? members : NONE;
     }
 
@@ -72,17 +77,17 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
         return find(id).filter(member -> !member.voter()).isPresent();
     }
 
-    boolean contains(long id) {
+    public boolean contains(long id) {
         return find(id).isPresent();
     }
 
-    Optional<ClusterMember> at(String peerUrl) {
+    public Optional<ClusterMember> at(String peerUrl) {
         return list.stream()
                 .filter(member -> isSameUrl(member.peerUrl(), peerUrl))
                 .findFirst();
     }
 
-    static boolean isSameUrl(String one, String other) {
+    public static boolean isSameUrl(String one, String other) {
         return withoutScheme(one).equalsIgnoreCase(withoutScheme(other));
     }
 
@@ -91,16 +96,16 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
     }
 
     /** By id. */
-    Map<Long, String> peerUrls() {
+    public Map<Long, String> peerUrls() {
         return list.stream().collect(Collectors.toUnmodifiableMap(ClusterMember::id, ClusterMember::peerUrl));
     }
 
-    List<ClusterMember> voters() {
+    public List<ClusterMember> voters() {
         return list.stream().filter(ClusterMember::voter).toList();
     }
 
     /** The next decision: these members with one that is new or has changed. */
-    Members with(ClusterMember changed) {
+    public Members with(ClusterMember changed) {
         return new Members(
                 version + 1,
                 Stream.concat(list.stream().filter(member -> member.id() != changed.id()), Stream.of(changed))
@@ -109,7 +114,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
     }
 
     /** The next decision: these members without one. */
-    Members without(long id) {
+    public Members without(long id) {
         return new Members(
                 version + 1,
                 list.stream().filter(member -> member.id() != id).toList(),
@@ -127,7 +132,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
         return HEADER_BYTES + MEMBER_BYTES * list.size() + urls + Long.BYTES * removed.size();
     }
 
-    void write(ByteBuffer out) {
+    public void write(ByteBuffer out) {
         out.putLong(version).put((byte) list.size()).putShort((short) removed.size());
         for (ClusterMember member : list) {
             byte[] url = member.peerUrl().getBytes(StandardCharsets.UTF_8);
@@ -142,7 +147,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
     }
 
     /** @throws IllegalArgumentException if there are no members */
-    static Members read(ByteBuffer in) {
+    public static Members read(ByteBuffer in) {
         try {
             long version = in.getLong();
             int count = Byte.toUnsignedInt(in.get());

@@ -27,7 +27,7 @@ public record NodeReport(long logBytes, long freeBytes, List<Group> groups) {
     }
 
     /** Reads the disk. */
-    static NodeReport of(Path logDirectory, List<RaftReplica> replicas) {
+    public static NodeReport of(Path logDirectory, List<? extends Replica> replicas) {
         File directory = logDirectory.toFile();
         return new NodeReport(
                 Stream.ofNullable(directory.listFiles())
@@ -48,7 +48,7 @@ public record NodeReport(long logBytes, long freeBytes, List<Group> groups) {
                 replica.keyspace().sizeBytes());
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES + groups.size() * GROUP_BYTES)
                 .putLong(logBytes)
                 .putLong(freeBytes);
@@ -60,7 +60,7 @@ public record NodeReport(long logBytes, long freeBytes, List<Group> groups) {
         return bytes.array();
     }
 
-    static NodeReport decode(byte[] encoded) {
+    public static NodeReport decode(byte[] encoded) {
         ByteBuffer bytes = ByteBuffer.wrap(encoded);
         long logBytes = bytes.getLong();
         long freeBytes = bytes.getLong();

@@ -91,7 +91,7 @@ public record RaftSettings(
     }
 
     /** The timeout of a request, which then fails with TIMED_OUT or NO_LEADER. */
-    long requestTimeoutMillis() {
+    public long requestTimeoutMillis() {
         return REQUEST_MILLIS_BASE + 2 * electionTimeoutMillis;
     }
 }

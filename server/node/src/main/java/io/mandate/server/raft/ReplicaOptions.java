@@ -1,10 +1,8 @@
 package io.mandate.server.raft;
 
-import io.mandate.raft.Configuration;
 import io.mandate.server.tls.PortTls;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -41,7 +39,7 @@ public record ReplicaOptions(
     }
 
     /** The same node in the cluster that it belongs to. */
-    ReplicaOptions in(long cluster, long member, Map<Long, InetSocketAddress> members) {
+    public ReplicaOptions in(long cluster, long member, Map<Long, InetSocketAddress> members) {
         return new ReplicaOptions(
                 node,
                 cluster,
@@ -55,21 +53,17 @@ public record ReplicaOptions(
                 security);
     }
 
-    Map<Long, InetSocketAddress> others() {
+    public Map<Long, InetSocketAddress> others() {
         return peers.entrySet().stream()
                 .filter(member -> member.getKey() != memberId)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    InetSocketAddress ownAddress() {
+    public InetSocketAddress ownAddress() {
         return Objects.requireNonNull(peers.get(memberId));
     }
 
-    String peerUrl(InetSocketAddress address) {
+    public String peerUrl(InetSocketAddress address) {
         return peerScheme() + "://" + address.getHostString() + ":" + address.getPort();
-    }
-
-    Configuration initialConfiguration() {
-        return new Configuration(List.copyOf(peers.keySet()), List.of(), Members.initial(this));
     }
 }

@@ -51,11 +51,11 @@ public final class ReplicationException extends RuntimeException {
         }
 
         /** The code on the peer wire: 1 or more. */
-        int code() {
+        public int code() {
             return code;
         }
 
-        static Kind ofCode(int code) {
+        public static Kind ofCode(int code) {
             for (Kind kind : values()) {
                 if (kind.code == code) {
                     return kind;

@@ -1,8 +1,8 @@
 package io.mandate.server.etcd;
 
-import io.mandate.server.raft.ClusterMembers;
 import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
+import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Members that a test sets. Changes are recorded, and have no effect unless they fail. */
-final class MemoryMembers implements ClusterMembers {
+final class MemoryMembers implements MembershipService {
     final List<MemberRequest> requested = new CopyOnWriteArrayList<>();
     volatile Members present = new Members(0, List.of(), List.of());
     private volatile @Nullable Kind failure;

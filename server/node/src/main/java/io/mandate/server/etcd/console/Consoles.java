@@ -12,7 +12,7 @@ import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.lease.LeaseKeeper;
-import io.mandate.server.raft.ClusterMembers;
+import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.Replica;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -38,7 +38,7 @@ public final class Consoles implements AutoCloseable {
     private final NodeSection nodes;
     private final AccessControl access;
 
-    public Consoles(List<Replica> groups, ClusterMembers members, NodeReport.Source reports, AccessControl access) {
+    public Consoles(List<Replica> groups, MembershipService members, NodeReport.Source reports, AccessControl access) {
         this.nodes = new NodeSection(groups, members, reports);
         this.access = access;
     }

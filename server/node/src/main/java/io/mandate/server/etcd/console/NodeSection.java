@@ -8,7 +8,7 @@ import io.mandate.keyspace.api.Member;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.raft.ClusterMember;
-import io.mandate.server.raft.ClusterMembers;
+import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicaStatus;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The members, each as it reports itself. For root, as etcd's status is. */
-record NodeSection(List<Replica> groups, ClusterMembers members, NodeReport.Source reports) implements Section {
+record NodeSection(List<Replica> groups, MembershipService members, NodeReport.Source reports) implements Section {
     /** What every view says of this node. */
     View heading(Replica group) {
         ReplicaStatus status = group.status();

@@ -20,9 +20,9 @@ import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.UnaryResponses;
 import io.mandate.server.raft.ClusterMember;
-import io.mandate.server.raft.ClusterMembers;
 import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
+import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.Replica;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final Replica groupZero;
-    private final ClusterMembers members;
+    private final MembershipService members;
     private final AccessControl access;
     private final Headers headers;
 
@@ -46,7 +46,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
      *
      * @param groupZero the replica of group 0, whichever group this service belongs to
      */
-    public ClusterService(Replica groupZero, ClusterMembers members, AccessControl access, Headers headers) {
+    public ClusterService(Replica groupZero, MembershipService members, AccessControl access, Headers headers) {
         this.groupZero = groupZero;
         this.members = members;
         this.access = access;

@@ -32,7 +32,7 @@ import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.UnaryResponses;
-import io.mandate.server.raft.ClusterMembers;
+import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicaStatus;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     private final Replica replica;
     private final List<Replica> groups;
-    private final ClusterMembers members;
+    private final MembershipService members;
     private final AccessControl access;
     private final Headers headers;
     private final Executor largeReads;
@@ -60,7 +60,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public MaintenanceService(
             Replica replica,
             List<Replica> groups,
-            ClusterMembers members,
+            MembershipService members,
             AccessControl access,
             Headers headers,
             Executor largeReads) {

@@ -1,6 +1,6 @@
 package io.mandate.verify.simulation.store;
 
-import io.mandate.server.raft.RaftDriver;
+import io.mandate.server.raft.host.RaftDriver;
 import io.mandate.verify.simulation.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,0 +1,126 @@
+package io.mandate.server.raft.codec;
+
+import io.mandate.raft.Ballot;
+import io.mandate.raft.Configuration;
+import io.mandate.raft.Entry;
+import io.mandate.raft.TermStart;
+import io.mandate.server.raft.Members;
+import io.mandate.server.raft.proposal.RequestBatch;
+import io.mandate.server.raft.proposal.UnreadableBatchException;
+import io.mandate.server.raft.transport.PeerVersions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * An entry as it is in the log and in messages:
+ *
+ * <pre>
+ *   Raft term (8) | kind (1) | content
+ * </pre>
+ */
+public final class EntryCodec {
+    static final int HEADER_BYTES = RequestBatch.ENTRY_HEADER_BYTES;
+
+    private static final byte BATCH = 1;
+    private static final byte TERM_START = 2;
+    private static final byte CONFIGURATION = 3;
+
+    private EntryCodec() {}
+
+    public static byte[] write(Entry entry) {
+        if (entry.content() instanceof RequestBatch batch) {
+            // It is always in the same term, so writing this again changes nothing.
+            ByteBuffer.wrap(batch.entry()).putLong(entry.term()).put(BATCH);
+            return batch.entry();
+        }
+        if (entry.content() instanceof Configuration configuration) {
+            ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + configurationBytes(configuration))
+                    .putLong(entry.term())
+                    .put(CONFIGURATION);
+            writeConfiguration(configuration, bytes);
+            return bytes.array();
+        }
+        return ByteBuffer.allocate(HEADER_BYTES)
+                .putLong(entry.term())
+                .put(TERM_START)
+                .array();
+    }
+
+    /**
+     * Reads an entry, of a batch only the header.
+     *
+     * @throws UnreadableBatchException if a node that speaks {@code versions} cannot read it
+     */
+    public static Entry read(long index, byte[] entry, PeerVersions versions) {
+        ByteBuffer bytes = ByteBuffer.wrap(entry);
+        if (entry.length < HEADER_BYTES) {
+            throw new UnreadableBatchException("an entry of " + entry.length + " bytes");
+        }
+        long term = bytes.getLong();
+        byte kind = bytes.get();
+        return switch (kind) {
+            case BATCH -> {
+                RequestBatch.rejectionReason(bytes, versions).ifPresent(reason -> {
+                    throw new UnreadableBatchException(reason);
+                });
+                yield new Entry(index, term, RequestBatch.ofEntry(entry));
+            }
+            case TERM_START -> new Entry(index, term, TermStart.INSTANCE);
+            case CONFIGURATION -> new Entry(index, term, readConfiguration(bytes));
+            default -> throw new UnreadableBatchException("an entry of kind " + kind);
+        };
+    }
+
+    static int configurationBytes(Configuration configuration) {
+        return 2
+                + Long.BYTES * configuration.members().size()
+                + Members.of(configuration).bytes();
+    }
+
+    /** Writes the numbers of voters and of learners, a byte each, their ids, and the members of the cluster. */
+    public static void writeConfiguration(Configuration configuration, ByteBuffer bytes) {
+        bytes.put((byte) configuration.voters().size())
+                .put((byte) configuration.learners().size());
+        configuration.members().forEach(bytes::putLong);
+        Members.of(configuration).write(bytes);
+    }
+
+    /** @throws UnreadableBatchException if there is no configuration */
+    public static Configuration readConfiguration(ByteBuffer bytes) {
+        int voters = bytes.remaining() < 2 ? -1 : bytes.get();
+        int learners = bytes.hasRemaining() ? bytes.get() : -1;
+        if (voters < 0 || learners < 0 || bytes.remaining() < Long.BYTES * (voters + learners)) {
+            throw new UnreadableBatchException("a configuration of " + voters + " voters and " + learners
+                    + " learners in " + bytes.remaining() + " bytes");
+        }
+        Configuration configuration = new Configuration(readMembers(voters, bytes), readMembers(learners, bytes));
+        try {
+            Members members = Members.read(bytes);
+            return members.equals(Members.NONE) ? configuration : configuration.with(members);
+        } catch (IllegalArgumentException malformed) {
+            throw new UnreadableBatchException("a configuration with " + malformed.getMessage());
+        }
+    }
+
+    private static List<Long> readMembers(int count, ByteBuffer bytes) {
+        List<Long> members = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            members.add(bytes.getLong());
+        }
+        return members;
+    }
+
+    /** A group's note in the log: Raft term (8) | vote (8). */
+    public static byte[] writeBallot(Ballot ballot) {
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(ballot.term())
+                .putLong(ballot.vote())
+                .array();
+    }
+
+    public static Ballot readBallot(byte[] note) {
+        ByteBuffer bytes = ByteBuffer.wrap(note);
+        return note.length == 0 ? Ballot.FIRST : new Ballot(bytes.getLong(), bytes.getLong());
+    }
+}

@@ -1,0 +1,182 @@
+package io.mandate.server.raft.codec;
+
+import io.mandate.raft.Entry;
+import io.mandate.raft.Message;
+import io.mandate.raft.Message.AppendRejection;
+import io.mandate.raft.Message.AppendRequest;
+import io.mandate.raft.Message.AppendResponse;
+import io.mandate.raft.Message.CandidacyRequest;
+import io.mandate.raft.Message.ReadRequest;
+import io.mandate.raft.Message.ReadResponse;
+import io.mandate.raft.Message.SnapshotReceived;
+import io.mandate.raft.Message.VoteRequest;
+import io.mandate.raft.Message.VoteResponse;
+import io.mandate.raft.Position;
+import io.mandate.server.raft.transport.PeerVersions;
+import io.mandate.server.raft.transport.TransportException;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Messages between the members of a group, as they follow each other in a frame:
+ *
+ * <pre>
+ *   group (2) | type (1) | Raft term (8) | what the type has
+ * </pre>
+ *
+ * The connection tells who sends and who receives them.
+ */
+public final class MessageCodec {
+    private static final int VOTE_REQUEST = 1;
+    private static final int VOTE_RESPONSE = 2;
+    private static final int APPEND_REQUEST = 3;
+    private static final int APPEND_RESPONSE = 4;
+    private static final int APPEND_REJECTION = 5;
+    private static final int READ_REQUEST = 6;
+    private static final int READ_RESPONSE = 7;
+    private static final int CANDIDACY_REQUEST = 8;
+
+    /** Each is written as its index. */
+    private static final List<VoteRequest.Purpose> PURPOSES =
+            List.of(VoteRequest.Purpose.PRE_VOTE, VoteRequest.Purpose.ELECTION, VoteRequest.Purpose.TRANSFER);
+
+    private MessageCodec() {}
+
+    public static void write(int group, Message message, ByteBuf out) {
+        out.writeShort(group);
+        message.accept(new Writer(out));
+    }
+
+    private record Writer(ByteBuf out) implements Message.Handler {
+        private ByteBuf begin(int type, Message message) {
+            return out.writeByte(type).writeLong(message.term());
+        }
+
+        private void write(Position position) {
+            out.writeLong(position.index()).writeLong(position.term());
+        }
+
+        @Override
+        public void onVoteRequest(VoteRequest request) {
+            begin(VOTE_REQUEST, request).writeByte(PURPOSES.indexOf(request.purpose()));
+            write(request.last());
+        }
+
+        @Override
+        public void onVoteResponse(VoteResponse response) {
+            begin(VOTE_RESPONSE, response).writeBoolean(response.preVote()).writeBoolean(response.granted());
+        }
+
+        @Override
+        public void onAppendRequest(AppendRequest request) {
+            begin(APPEND_REQUEST, request);
+            write(request.previous());
+            out.writeLong(request.committedIndex())
+                    .writeLong(request.round())
+                    .writeInt(request.entries().size());
+            for (Entry entry : request.entries()) {
+                byte[] bytes = EntryCodec.write(entry);
+                out.writeInt(bytes.length).writeBytes(bytes);
+            }
+        }
+
+        @Override
+        public void onAppendResponse(AppendResponse response) {
+            begin(APPEND_RESPONSE, response)
+                    .writeLong(response.requestedIndex())
+                    .writeLong(response.matchIndex())
+                    .writeLong(response.round())
+                    .writeBoolean(response.wantsCommits());
+        }
+
+        @Override
+        public void onAppendRejection(AppendRejection rejection) {
+            begin(APPEND_REJECTION, rejection).writeLong(rejection.requestedIndex());
+            write(rejection.lastPossible());
+            out.writeLong(rejection.round());
+        }
+
+        @Override
+        public void onSnapshotReceived(SnapshotReceived received) {
+            throw new AssertionError("snapshots are sent by calls: " + received);
+        }
+
+        @Override
+        public void onReadRequest(ReadRequest request) {
+            begin(READ_REQUEST, request).writeLong(request.ticket());
+        }
+
+        @Override
+        public void onReadResponse(ReadResponse response) {
+            begin(READ_RESPONSE, response).writeLong(response.ticket()).writeLong(response.index());
+        }
+
+        @Override
+        public void onCandidacyRequest(CandidacyRequest request) {
+            begin(CANDIDACY_REQUEST, request);
+        }
+    }
+
+    /**
+     * Reads a message after its group.
+     *
+     * @throws TransportException if no member sends such a message
+     */
+    public static Message read(long from, long to, ByteBuf in, PeerVersions versions) {
+        try {
+            int type = in.readUnsignedByte();
+            long term = in.readLong();
+            return switch (type) {
+                case VOTE_REQUEST -> {
+                    VoteRequest.Purpose purpose = PURPOSES.get(in.readUnsignedByte());
+                    yield new VoteRequest(from, to, term, readPosition(in), purpose);
+                }
+                case VOTE_RESPONSE -> new VoteResponse(from, to, term, in.readBoolean(), in.readBoolean());
+                case APPEND_REQUEST -> readAppendRequest(from, to, term, in, versions);
+                case APPEND_RESPONSE ->
+                    new AppendResponse(from, to, term, in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
+                case APPEND_REJECTION ->
+                    new AppendRejection(from, to, term, in.readLong(), readPosition(in), in.readLong());
+                case READ_REQUEST -> new ReadRequest(from, to, term, in.readLong());
+                case READ_RESPONSE -> new ReadResponse(from, to, term, in.readLong(), in.readLong());
+                case CANDIDACY_REQUEST -> new CandidacyRequest(from, to, term);
+                default -> throw new TransportException("a message of type " + type);
+            };
+        } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
+            throw new TransportException("a malformed message: " + malformed.getMessage());
+        }
+    }
+
+    private static Position readPosition(ByteBuf in) {
+        return new Position(in.readLong(), in.readLong());
+    }
+
+    private static AppendRequest readAppendRequest(long from, long to, long term, ByteBuf in, PeerVersions versions) {
+        Position previous = readPosition(in);
+        long committedIndex = in.readLong();
+        long round = in.readLong();
+        int count = in.readInt();
+        if (count < 0 || count > in.readableBytes() / EntryCodec.HEADER_BYTES) {
+            throw new TransportException("a message of " + count + " entries in " + in.readableBytes() + " bytes");
+        }
+        List<Entry> entries = new ArrayList<>(count);
+        long lastTerm = previous.term();
+        for (int i = 1; i <= count; i++) {
+            int length = in.readInt();
+            if (length < 0 || length > in.readableBytes()) {
+                throw new TransportException("an entry of " + length + " bytes in " + in.readableBytes());
+            }
+            byte[] bytes = new byte[length];
+            in.readBytes(bytes);
+            Entry entry = EntryCodec.read(previous.index() + i, bytes, versions);
+            if (entry.term() < lastTerm || entry.term() > term) {
+                throw new TransportException("an entry of term " + entry.term() + " after one of " + lastTerm
+                        + ", in a message of term " + term);
+            }
+            lastTerm = entry.term();
+            entries.add(entry);
+        }
+        return new AppendRequest(from, to, term, previous, entries, committedIndex, round);
+    }
+}

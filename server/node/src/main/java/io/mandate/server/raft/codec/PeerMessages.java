@@ -1,0 +1,27 @@
+package io.mandate.server.raft.codec;
+
+import io.mandate.server.raft.MemberRequest;
+import io.mandate.server.raft.NodeReport;
+import io.mandate.server.raft.Replica;
+
+/** The codes of calls between nodes, in addition to those of {@link Replica.LeaderCall}. Part of the peer wire. */
+public final class PeerMessages {
+    /** Requests of another node's clients, for the leader. */
+    public static final int FORWARDED_REQUESTS = 16;
+
+    /** A {@link MemberRequest} for the leader of group 0. */
+    public static final int CHANGE_MEMBERS = 17;
+
+    public static final int SNAPSHOT_PART = 18;
+
+    /** The leader of group 0 tells a group's leader which members were decided. */
+    public static final int FOLLOW_MEMBERS = 19;
+
+    /** Any answer shows that a member's process runs. */
+    public static final int IS_RUNNING = 20;
+
+    /** Asks for a {@link NodeReport}. */
+    public static final int REPORT = 21;
+
+    private PeerMessages() {}
+}

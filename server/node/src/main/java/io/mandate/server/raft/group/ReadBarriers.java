@@ -1,0 +1,159 @@
+package io.mandate.server.raft.group;
+
+import io.mandate.raft.RaftCore;
+import io.mandate.raft.Ready.ReadsReady;
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.ReplicationException.Kind;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+
+/**
+ * The linearizable reads of this node's clients, and its own proofs of leadership (Raft thesis §6.4). Those that arrive
+ * in one turn of the loop share a ticket. {@link #join} and the counters are thread-safe, everything else runs on the
+ * node's loop.
+ */
+final class ReadBarriers {
+    /** etcd's interval of repeating a ReadIndex request: a read that takes longer counts as slow. */
+    private static final long SLOW_NANOS = 500_000_000;
+
+    private record Reader(CompletableFuture<Long> done, boolean leadersOnly, long startNanos) {}
+
+    /** Readers that wait for an answer, or for the entry at {@code index}. */
+    private record Group(List<Reader> readers, long ticket, long index, long leaderTerm) {}
+
+    private final long timeoutNanos;
+    private final LongSupplier nanoTime;
+    private final Queue<Reader> added = new ConcurrentLinkedQueue<>();
+    private final Deque<Group> asked = new ArrayDeque<>();
+    private final Deque<Group> answered = new ArrayDeque<>();
+    private final LongAdder slow = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private volatile boolean stopped;
+
+    /** @param nanoTime the loop's clock */
+    ReadBarriers(long timeoutMillis, LongSupplier nanoTime) {
+        this.timeoutNanos = timeoutMillis * 1_000_000;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Adds a read; the caller then wakes the loop. Completes with the term in which this node leads, 0 if it does not.
+     *
+     * @param leadersOnly whether to fail with NOT_LEADER instead of completing with 0
+     */
+    CompletableFuture<Long> join(boolean leadersOnly) {
+        Reader reader = new Reader(new CompletableFuture<>(), leadersOnly, nanoTime.getAsLong());
+        added.add(reader);
+        if (stopped) {
+            fail(drain(), ReplicationException.stopping());
+        }
+        return reader.done;
+    }
+
+    private List<Reader> drain() {
+        List<Reader> drained = new ArrayList<>();
+        for (Reader next = added.poll(); next != null; next = added.poll()) {
+            drained.add(next);
+        }
+        return drained;
+    }
+
+    private static void fail(List<Reader> readers, ReplicationException failure) {
+        readers.forEach(reader -> reader.done.completeExceptionally(failure));
+    }
+
+    /** Asks for the reads that were added. */
+    void begin(RaftCore core, boolean leads) {
+        if (added.isEmpty()) {
+            return;
+        }
+        List<Reader> readers = drain();
+        if (!leads && readers.removeIf(ReadBarriers::isRefused) && readers.isEmpty()) {
+            return;
+        }
+        asked.addLast(new Group(readers, core.requestRead(), 0, 0));
+    }
+
+    private static boolean isRefused(Reader reader) {
+        if (reader.leadersOnly) {
+            reader.done.completeExceptionally(ReplicationException.notLeader());
+        }
+        return reader.leadersOnly;
+    }
+
+    /** The reads up to a ticket may be served when this node has applied what they must see. */
+    void answered(ReadsReady ready) {
+        while (!asked.isEmpty() && asked.getFirst().ticket() <= ready.ticket()) {
+            Group group = asked.removeFirst();
+            answered.addLast(new Group(group.readers(), group.ticket(), ready.index(), ready.leaderTerm()));
+        }
+    }
+
+    /** Serves the reads that see what they must. The indexes of answers never decrease. */
+    void applied(long appliedIndex) {
+        while (!answered.isEmpty() && answered.getFirst().index() <= appliedIndex) {
+            Group group = answered.removeFirst();
+            long nowNanos = nanoTime.getAsLong();
+            // Renewals wait for the proofs of leadership, and a read is served by the thread that completes it.
+            serve(group, true, nowNanos);
+            serve(group, false, nowNanos);
+        }
+    }
+
+    private void serve(Group group, boolean proofs, long nowNanos) {
+        for (Reader reader : group.readers()) {
+            if (reader.leadersOnly == proofs) {
+                if (nowNanos - reader.startNanos > SLOW_NANOS) {
+                    slow.increment();
+                }
+                if (reader.leadersOnly && group.leaderTerm() == 0) {
+                    reader.done.completeExceptionally(ReplicationException.notLeader());
+                } else {
+                    reader.done.complete(group.leaderTerm());
+                }
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return asked.isEmpty() && answered.isEmpty();
+    }
+
+    /** Fails overdue reads. */
+    void expire(long nowNanos) {
+        for (Deque<Group> groups : List.of(answered, asked)) {
+            while (!groups.isEmpty() && nowNanos - groups.getFirst().readers().get(0).startNanos >= timeoutNanos) {
+                List<Reader> readers = groups.removeFirst().readers();
+                failed.add(readers.size());
+                fail(readers, new ReplicationException(Kind.TIMED_OUT, "no majority has confirmed the read in time"));
+            }
+        }
+    }
+
+    /** The reads that took longer than etcd waits for one answer. */
+    long slow() {
+        return slow.sum();
+    }
+
+    /** The reads that timed out. */
+    long failed() {
+        return failed.sum();
+    }
+
+    /** Fails all reads, and all that are added from now on. */
+    void stop() {
+        stopped = true;
+        fail(drain(), ReplicationException.stopping());
+        for (Deque<Group> groups : List.of(answered, asked)) {
+            groups.forEach(group -> fail(group.readers(), ReplicationException.stopping()));
+            groups.clear();
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.mandate.server.raft.host;
+
+import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.membership.Membership;
+import io.mandate.server.raft.transport.PeerHello;
+import io.mandate.server.raft.transport.PeerRules;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Which nodes may connect: those of this cluster that are members, each with the disk that it had. Thread-safe. */
+final class PeerAdmission implements PeerRules {
+    private final Identity identity;
+    private final Supplier<Membership> membership;
+
+    PeerAdmission(Identity identity, Supplier<Membership> membership) {
+        this.identity = identity;
+        this.membership = membership;
+    }
+
+    @Override
+    public Optional<String> rejectionReason(PeerHello other) {
+        Optional<String> foreign = identity.rejectionReason(other);
+        if (foreign.isPresent()) {
+            return foreign;
+        }
+        long id = other.memberId();
+        String member = Long.toHexString(id);
+        Membership members = membership.get();
+        if (members.isRemoved(id)) {
+            return Optional.of("member " + member + " was removed from the cluster");
+        }
+        long self = identity.options().memberId();
+        if (id == self || !members.mayConnect(id)) {
+            return Optional.of("member " + member + " is not among the other members that this node, "
+                    + Long.toHexString(self) + ", knows: check --initial-cluster and --name on both. A member that was"
+                    + " just added is accepted soon");
+        }
+        Optional<String> otherDisk = identity.rejectionOfDisk(other, members.isMember(id));
+        if (otherDisk.isEmpty()) {
+            members.isAt(id, other.peerUrl());
+        }
+        return otherDisk;
+    }
+
+    @Override
+    public boolean isRemoved(long member) {
+        return membership.get().isRemoved(member);
+    }
+
+    /**
+     * A member's certificate must be valid for the host of its peer URL. Only a node that may have missed a change of
+     * members takes the other's word for that URL: it could otherwise never hear of a leader that was added or moved
+     * meanwhile. A removed member is told so.
+     */
+    @Override
+    public boolean isCertified(Predicate<String> isValidFor, @Nullable PeerHello hello) {
+        Predicate<String> isAt = url -> ClusterMember.isPeerUrl(url)
+                && isValidFor.test(ClusterMember.address(url).getHostString());
+        Membership members = membership.get();
+        Map<Long, String> urls = members.peerUrls();
+        if (hello == null || hello.clusterId() != identity.options().clusterId()) {
+            return urls.values().stream().anyMatch(isAt);
+        }
+        return isAt.test(urls.getOrDefault(hello.memberId(), ""))
+                || (isAt.test(hello.peerUrl()) && (members.mayBeNew() || members.isRemoved(hello.memberId())));
+    }
+}

@@ -1,0 +1,327 @@
+package io.mandate.server.raft.host;
+
+import io.mandate.raft.Configuration;
+import io.mandate.server.log.SegmentLog;
+import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.loop.WorkerPools;
+import io.mandate.server.meter.Histogram;
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.Members;
+import io.mandate.server.raft.MembershipService;
+import io.mandate.server.raft.NodeReport;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.group.RaftReplica;
+import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.identity.JoinHandshake;
+import io.mandate.server.raft.loop.NettyLoop;
+import io.mandate.server.raft.membership.Membership;
+import io.mandate.server.raft.transport.PeerListener;
+import io.mandate.server.raft.transport.PeerTransport;
+import io.mandate.server.raft.transport.PeerVersions;
+import io.mandate.server.raft.transport.TransportMeters;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the replicas of one node share: the identity of its disk, the connections to the other members, the log, and the
+ * loop, on which {@link RaftDriver} does the work. Opens all that, and closes it. Each Raft group of the node is a
+ * {@link RaftReplica}; all members have all groups. Thread-safe.
+ */
+public final class RaftHost implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
+
+    private static final long HAND_OVER_MILLIS_MAX = 1_500;
+
+    /** For the requests that were held during the hand-over: the next leader needs a few forces of its log. */
+    private static final long DRAIN_MILLIS_MAX = 1_000;
+
+    /** How long a stop waits for the loop, which a disk that does not respond can block. */
+    private static final long LOOP_MILLIS_MAX = 1_000;
+
+    private static final int REPORTS_WAITING_MAX = 1_000;
+    private static final long REPORT_MILLIS_MAX = 1_000;
+
+    private final ReplicaOptions options;
+    private final Identity identity;
+    private final EventLoopGroup loops;
+    private final SingleThreadEventLoop loop;
+    private final PeerTransport transport;
+    private final Histogram logForces = SegmentLog.forceDurations();
+    private final ThreadPoolExecutor background;
+
+    /** Writes the log while its disk is slow. */
+    private final ThreadPoolExecutor logWriter;
+
+    private final ThreadPoolExecutor reporter = WorkerPools.bounded("reports", 1, REPORTS_WAITING_MAX);
+    private final RaftDriver driver;
+    private @Nullable SegmentLog log;
+    private boolean started;
+    private boolean stopped;
+    private long handOverNanosLeft = TimeUnit.MILLISECONDS.toNanos(HAND_OVER_MILLIS_MAX);
+
+    /**
+     * Opens the data directory; {@link #start} joins the cluster, {@link #stop} releases everything, started or not. A
+     * node with an empty directory that joins a running cluster gets its id from there first; that can take a minute.
+     *
+     * @throws IdentityException if the data directory belongs to another node or cluster, has another number of groups,
+     *     or is in use, or if the running cluster has no place for the node
+     */
+    public RaftHost(ReplicaOptions options) {
+        this(options, PeerVersions.SUPPORTED);
+    }
+
+    /** Starts as another release. */
+    RaftHost(ReplicaOptions given, PeerVersions versions) {
+        this.identity = Identity.open(given);
+        this.options = identity.options();
+        this.loops = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("node-loop", true), NioIoHandler.newFactory());
+        this.loop = (SingleThreadEventLoop) loops.next();
+        this.transport = new PeerTransport(
+                identity.hello(versions, given.peerUrl(given.ownAddress())),
+                options.others(),
+                new PeerAdmission(identity, this::membership),
+                options.security(),
+                loop);
+        this.background = occasionalThread("snapshots");
+        this.logWriter = occasionalThread("log-writer");
+        this.driver = new RaftDriver(
+                options,
+                versions,
+                new NettyLoop(loop),
+                transport,
+                background,
+                logWriter,
+                RandomGenerator.of("L64X128MixRandom"));
+    }
+
+    /** One task at a time, on a thread that ends when there is none for a while. */
+    private static ThreadPoolExecutor occasionalThread(String name) {
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
+                1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory(name, true));
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    /** The node's replicas, indexed by the groups' numbers. */
+    public List<RaftReplica> replicas() {
+        return driver.replicas();
+    }
+
+    /** The loop of this node, which others may share as long as they never block. It ends with {@link #stop}. */
+    public EventLoopGroup loop() {
+        return loops;
+    }
+
+    /** Completes with the reason if a group, or the log, fails; the node is then unusable. */
+    public CompletableFuture<String> failure() {
+        return driver.failure();
+    }
+
+    /** Completes with the reason if the cluster has removed this node, which must then be stopped. */
+    public CompletableFuture<String> removal() {
+        return membership().removal();
+    }
+
+    /** The members of the cluster, and their changes. */
+    public MembershipService members() {
+        return membership();
+    }
+
+    /** What a member says of itself, this one or another. Fails after a second. */
+    public CompletableFuture<NodeReport> reportOf(long member) {
+        return member == options.memberId()
+                ? ownReport()
+                : transport
+                        .call(member, 0, PeerMessages.REPORT, new byte[0], REPORT_MILLIS_MAX)
+                        .thenApply(NodeReport::decode);
+    }
+
+    private CompletableFuture<NodeReport> ownReport() {
+        return CompletableFuture.completedFuture(logDirectory())
+                .thenApplyAsync(directory -> NodeReport.of(directory, replicas()), reporter)
+                .orTimeout(REPORT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    }
+
+    private Path logDirectory() {
+        return options.dataDirectory().resolve("log");
+    }
+
+    private Membership membership() {
+        return driver.membership();
+    }
+
+    /** The durations of forces of the log, in seconds. */
+    public Histogram logForces() {
+        return logForces;
+    }
+
+    /** The round-trip times of heartbeats to the other members, in seconds, by member id. */
+    public Map<Long, Histogram> roundTrips() {
+        return transport.meters().roundTrips();
+    }
+
+    public TransportMeters transportMeters() {
+        return transport.meters();
+    }
+
+    /**
+     * Joins the cluster with all groups, once. If this throws, the host has stopped.
+     *
+     * @throws IdentityException if the other members know this one with another disk, or have another number of groups
+     * @throws UncheckedIOException if an address or the disk cannot be used
+     */
+    public synchronized void start() {
+        if (started || stopped) {
+            throw new IllegalStateException(
+                    "a host can be started once: open another one on " + options.dataDirectory());
+        }
+        started = true;
+        try {
+            join();
+        } catch (RuntimeException | Error failed) {
+            stop();
+            throw failed;
+        }
+    }
+
+    private void join() {
+        try {
+            transport.listen(options.listenAddress());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed.getMessage(), failed);
+        }
+        JoinHandshake handshake = new JoinHandshake(
+                transport,
+                identity.isFresh() && identity.isBootstrapped()
+                        ? options.others().keySet()
+                        : List.of());
+        transport.connect();
+        handshake.rejection().ifPresent(rejection -> {
+            throw new IdentityException("the cluster rejects this node: " + rejection);
+        });
+        SegmentLog opened = openLog();
+        log = opened;
+        identity.initialize();
+        Configuration initial = identity.isBootstrapped() ? Members.initialConfiguration(options) : Configuration.EMPTY;
+        driver.start(opened, initial);
+        transport.handle(0, PeerMessages.REPORT, request -> ownReport().thenApply(NodeReport::encode));
+        transport.addListener(new PeerListener() {
+            @Override
+            public void connected(long member) {
+                driver.execute(() -> driver.connected(member));
+            }
+
+            @Override
+            public void portClosed(long member) {
+                driver.execute(() -> driver.died(member));
+            }
+
+            @Override
+            public void removed(String reason) {
+                removal().complete(reason);
+            }
+        });
+        driver.execute(() -> {
+            transport.receive(driver::receive);
+            options.others().keySet().stream().filter(transport::isConnected).forEach(driver::connected);
+        });
+    }
+
+    /**
+     * The log may be missing only before the directory was initialized; later, a missing log would lose acknowledged
+     * entries.
+     */
+    private SegmentLog openLog() {
+        return SegmentLog.open(
+                logDirectory(),
+                SegmentLogOptions.forGroups(options.settings().groups(), identity.isFresh()),
+                logForces);
+    }
+
+    // The end.
+
+    /**
+     * Transfers the leadership of every group that this node leads, all at once; returns when other nodes lead, or the
+     * transfer has failed. All calls together wait for 1.5 seconds at most.
+     */
+    public synchronized void handOver() {
+        if (runningLogIsOpen() && handOverNanosLeft > 0) {
+            long beganNanos = System.nanoTime();
+            driver.handOver()
+                    .completeOnTimeout(null, handOverNanosLeft, TimeUnit.NANOSECONDS)
+                    .join();
+            handOverNanosLeft -= System.nanoTime() - beganNanos;
+        }
+    }
+
+    private synchronized boolean runningLogIsOpen() {
+        return log != null && !driver.failure().isDone();
+    }
+
+    /** Transfers leadership, completes or fails pending requests, and stops. Returns within 5 seconds. Idempotent. */
+    public synchronized void stop() {
+        if (stopped) {
+            return;
+        }
+        stopped = true;
+        handOver();
+        if (runningLogIsOpen()) {
+            driver.drain()
+                    .completeOnTimeout(null, DRAIN_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        driver.stop()
+                .completeOnTimeout(null, LOOP_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .join();
+        transport.close();
+        reporter.shutdownNow();
+        background.shutdown();
+        logWriter.shutdown();
+        awaitLastWrite();
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(LOOP_MILLIS_MAX);
+        SegmentLog opened = log;
+        if (opened != null) {
+            opened.close();
+        }
+        identity.close();
+        LOG.info("replica-stopped member={}", Long.toHexString(options.memberId()));
+    }
+
+    private void awaitLastWrite() {
+        try {
+            if (!logWriter.awaitTermination(LOOP_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+                LOG.warn("log-write-abandoned cause=\"the disk does not respond\"");
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+
+    /** The version of the peer protocol that all members speak, the highest for log entries. */
+    int commonVersion() {
+        return transport.commonVersion();
+    }
+}

@@ -1,0 +1,148 @@
+package io.mandate.server.raft.identity;
+
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.MemberRequest;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.ReplicationException.Kind;
+import io.mandate.server.raft.codec.MemberResponse;
+import io.mandate.server.raft.transport.JoinCall;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the members of a running cluster, one after the other, for the place of a node with an empty disk: the ids of
+ * cluster and member. The node's place is the member that has its peer URL.
+ */
+public final class ClusterJoin {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
+
+    /** Long enough for an election, and for the other members to restart. */
+    private static final long MILLIS_MAX = 60_000;
+
+    private static final long WARNING_MILLIS = 5_000;
+    private static final long RESPONSE_MILLIS_MAX = 10_000;
+    private static final long PAUSE_MILLIS = 200;
+
+    /**
+     * What the node sends: the number of its groups (2 bytes), and the request.
+     *
+     * @param groups the number of Raft groups, which must be the cluster's
+     */
+    public record Request(int groups, MemberRequest request) {
+        byte[] encode() {
+            byte[] encoded = request.encode();
+            return ByteBuffer.allocate(Short.BYTES + encoded.length)
+                    .putShort((short) groups)
+                    .put(encoded)
+                    .array();
+        }
+
+        /** @throws IllegalArgumentException if there is no request */
+        public static Request decode(ByteBuffer in) {
+            if (in.remaining() < Short.BYTES) {
+                throw new IllegalArgumentException("a request to join that ends too early");
+            }
+            Request request = new Request(in.getShort(), MemberRequest.decode(in));
+            if (request.request.kind() != MemberRequest.Kind.JOIN) {
+                throw new IllegalArgumentException("a node that has not joined asks for " + request.request.kind());
+            }
+            return request;
+        }
+    }
+
+    private ClusterJoin() {}
+
+    /**
+     * Returns the cluster, in whose members this disk has an id.
+     *
+     * @throws IdentityException if the cluster refuses the node, or no member answers within a minute
+     * @throws UncheckedIOException if the address for the other members is in use, perhaps by the node that has this
+     *     place now
+     */
+    static MemberResponse ask(ReplicaOptions options, UUID disk) {
+        List<InetSocketAddress> others = options.peers().entrySet().stream()
+                .filter(member -> member.getKey() != options.memberId())
+                .map(Map.Entry::getValue)
+                .toList();
+        if (others.isEmpty()) {
+            throw new IdentityException("--initial-cluster-state existing needs the members of the cluster in"
+                    + " --initial-cluster, and it has only this node");
+        }
+        EventLoopGroup loops =
+                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("join", true), NioIoHandler.newFactory());
+        try (ServerSocket reserved = new ServerSocket()) {
+            // A node that still runs there must not lose its place.
+            reserved.setReuseAddress(true);
+            reserved.bind(new InetSocketAddress(
+                    options.listenAddress().getHostString(),
+                    options.listenAddress().getPort()));
+            String ownUrl = options.peerUrl(options.ownAddress());
+            LOG.info(
+                    "joining peer-url={} members={}",
+                    ownUrl,
+                    others.stream().map(options::peerUrl).toList());
+            byte[] request = new Request(options.settings().groups(), MemberRequest.join(ownUrl, disk)).encode();
+            return ask(loops, others, options, request);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(
+                    "cannot listen for peers on " + options.listenAddress() + ": " + failed.getMessage(), failed);
+        } finally {
+            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    private static MemberResponse ask(
+            EventLoopGroup loops, List<InetSocketAddress> others, ReplicaOptions options, byte[] request) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MILLIS_MAX);
+        long warningNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WARNING_MILLIS);
+        boolean warned = false;
+        String reason = "";
+        do {
+            for (InetSocketAddress other : others) {
+                try {
+                    return MemberResponse.decode(JoinCall.send(loops.next(), other, options.security(), request)
+                            .orTimeout(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                            .join());
+                } catch (ReplicationException refused) {
+                    if (refused.kind() == Kind.MEMBER_NOT_FOUND || refused.kind() == Kind.PEER_URL_EXISTS) {
+                        throw new IdentityException("the cluster rejects this node: " + refused.getMessage());
+                    }
+                    reason = options.peerUrl(other) + ": " + refused.getMessage();
+                } catch (CompletionException unreachable) {
+                    reason = options.peerUrl(other) + ": " + unreachable.getCause();
+                }
+            }
+            if (!warned && System.nanoTime() - warningNanos >= 0) {
+                warned = true;
+                LOG.warn("join-waits cause=\"{}\" remedy=\"start a majority of the other members\"", reason);
+            }
+            pause();
+        } while (System.nanoTime() - deadlineNanos < 0);
+        throw new IdentityException("no member of --initial-cluster has told this node its place within "
+                + MILLIS_MAX / 1_000 + " s: start the others first, a majority of them. The last answer: " + reason);
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IdentityException("interrupted while joining the cluster");
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.mandate.server.raft.loop;
+
+import io.mandate.server.log.DamagedLogException;
+import io.mandate.server.log.FailedLogException;
+import io.mandate.server.raft.host.RaftDriver;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The way into the state of a node's groups. It handles one event at a time: an event that arises while another one is
+ * handled waits until that is complete. An event that throws may have changed half of the state, so none is handled
+ * after it. Confined to the loop.
+ */
+public final class LoopEvents {
+    /** Operators know the line {@code node-failed} by the name of the driver. */
+    private static final Logger LOG = LoggerFactory.getLogger(RaftDriver.class);
+
+    private final Consumer<String> onFailure;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private boolean handling;
+    private boolean failed;
+
+    /** @param onFailure is told the reason, once, if an event throws */
+    public LoopEvents(Consumer<String> onFailure) {
+        this.onFailure = onFailure;
+    }
+
+    /** Handles an event now, or after the present one and those that wait for it; after a failure, never. */
+    public void handle(Runnable event) {
+        if (failed) {
+            return;
+        }
+        waiting.add(event);
+        if (handling) {
+            return;
+        }
+        handling = true;
+        try {
+            for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
+                next.run();
+            }
+        } catch (FailedLogException | DamagedLogException | UncheckedIOException environment) {
+            failed = true;
+            LOG.error("node-failed cause=\"{}\"", environment.getMessage());
+            LOG.debug("node-failed", environment);
+            onFailure.accept(String.valueOf(environment.getMessage()));
+        } catch (RuntimeException | Error bug) {
+            failed = true;
+            LOG.error("node-failed", bug);
+            onFailure.accept(bug.toString());
+        } finally {
+            handling = false;
+        }
+    }
+}

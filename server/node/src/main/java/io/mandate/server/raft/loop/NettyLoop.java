@@ -1,0 +1,29 @@
+package io.mandate.server.raft.loop;
+
+import io.mandate.server.raft.NodeLoop;
+import io.netty.channel.SingleThreadEventLoop;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** The event loop that also reads from the connections to the other members. */
+public record NettyLoop(SingleThreadEventLoop eventLoop) implements NodeLoop {
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        eventLoop.execute(task);
+    }
+
+    @Override
+    public void executeAfterReading(Runnable task) {
+        eventLoop.executeAfterEventLoopIteration(task);
+    }
+
+    @Override
+    public Future<?> schedule(Runnable task, long delayNanos) {
+        return eventLoop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+}

@@ -1,0 +1,72 @@
+package io.mandate.server.raft.membership;
+
+import io.mandate.raft.Configuration;
+import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.Members;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+
+/**
+ * The way of one group's configuration to the {@link Members} that were decided. Any leader of the group takes the next
+ * step from whatever configuration it finds, so it does not matter which one has begun.
+ *
+ * <ol>
+ *   <li>A new member learns first. It counts for nothing until it has caught up, so a member that never starts, or
+ *       whose address is wrong, harms nothing.
+ *   <li>A member that has left is removed, unless fewer than a majority of the decided voters would then vote: what is
+ *       acknowledged would be on too few disks.
+ *   <li>A learner that shall vote does as soon as it is in sync.
+ * </ol>
+ *
+ * Each step adds or removes one voter at most (thesis §4.1).
+ */
+final class ReconfigurationSteps {
+    private ReconfigurationSteps() {}
+
+    /** The next configuration; the present one if there is nothing to do, or only to wait. */
+    static Configuration next(Configuration present, Members members, long leader, LongPredicate inSync) {
+        Configuration next = present.with(members);
+        for (long learner : present.learners()) {
+            if (!members.contains(learner)) {
+                next = next.without(learner);
+            }
+        }
+        for (ClusterMember member : members.list()) {
+            if (!next.isMember(member.id()) && next.members().size() < Configuration.MEMBERS_MAX) {
+                next = next.withLearner(member.id());
+            }
+        }
+        List<Long> voters = present.voters();
+        Optional<Long> leaving = voters.stream()
+                .filter(voter -> !members.contains(voter))
+                .min(Comparator.comparing(voter -> voter == leader)); // the leader last, as the others then elect one
+        if (leaving.isPresent() && voters.size() - 1 > members.voters().size() / 2) {
+            return next.without(leaving.get());
+        }
+        for (ClusterMember member : members.voters()) {
+            if (present.learners().contains(member.id()) && inSync.test(member.id())) {
+                return next.withVoter(member.id());
+            }
+        }
+        return next;
+    }
+
+    /** Whether a member votes in the group, or does not, as was decided by {@code decided} or later. */
+    static boolean hasFollowed(Configuration present, long member, Members decided) {
+        Members members = Members.of(present);
+        boolean shallVote = members.find(member).filter(ClusterMember::voter).isPresent();
+        return members.version() >= decided.version() && present.isVoter(member) == shallVote;
+    }
+
+    /** Whether the group has all members, each as it was decided. */
+    static boolean isDone(Configuration present, Members members) {
+        return Members.of(present).version() == members.version()
+                && present.members().size() == members.list().size()
+                && members.list().stream()
+                        .allMatch(member -> member.voter()
+                                ? present.isVoter(member.id())
+                                : present.learners().contains(member.id()));
+    }
+}

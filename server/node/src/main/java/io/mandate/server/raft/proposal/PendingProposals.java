@@ -1,0 +1,63 @@
+package io.mandate.server.raft.proposal;
+
+import io.mandate.server.raft.RaftSettings;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts the proposals of a group that wait for their outcome on this node, and limits them. Thread-safe. */
+final class PendingProposals {
+    /** The proposals of one group; more are refused. etcd's bound of unapplied entries. */
+    static final int COUNT_MAX = 5_000;
+
+    /**
+     * The encoded size of the proposals of all groups, of which each group has its share: dozens of the largest
+     * requests, and memory that a node of any size has.
+     */
+    static final int BYTES_MAX = 128 << 20;
+
+    /** {@linkplain Proposal#isUrgent Urgent} proposals have a tenth more of both limits, which others cannot use up. */
+    private static final int RESERVE_PARTS = 10;
+
+    private final int bytesMax;
+    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+    private final LongAdder failed = new LongAdder();
+
+    /** Has a share of the bytes, so that a group without a leader does not use them all; one request always fits. */
+    PendingProposals(RaftSettings settings) {
+        this.bytesMax = Math.max(settings.requestBytesMax(), BYTES_MAX / settings.groups());
+    }
+
+    int count() {
+        return count.get();
+    }
+
+    /** The number of proposals that failed, including the refused ones. */
+    long failed() {
+        return failed.sum();
+    }
+
+    /** Counts a proposal until it {@linkplain #completed completes}; if a limit is reached, returns false instead. */
+    boolean admit(int proposalBytes, boolean urgent) {
+        boolean admitted = count.incrementAndGet() <= COUNT_MAX + (urgent ? COUNT_MAX / RESERVE_PARTS : 0);
+        admitted &= bytes.addAndGet(proposalBytes) <= (long) bytesMax + (urgent ? bytesMax / RESERVE_PARTS : 0);
+        if (!admitted) {
+            completed(proposalBytes, true);
+        }
+        return admitted;
+    }
+
+    void completed(int proposalBytes, boolean hasFailed) {
+        count.decrementAndGet();
+        bytes.addAndGet(-proposalBytes);
+        if (hasFailed) {
+            failed.increment();
+        }
+    }
+
+    /** The limits, for the text of a refusal. */
+    String limits() {
+        return COUNT_MAX + " requests, or " + bytesMax + " bytes of them";
+    }
+}

@@ -1,0 +1,81 @@
+package io.mandate.server.raft.proposal;
+
+import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Request;
+import io.mandate.server.raft.ReplicationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A request that waits for its outcome, with its encoded size. Counted by {@link PendingProposals} until it completes,
+ * so it is completed by its own methods only.
+ */
+public final class Proposal {
+    /** For a request whose caller never leaves. */
+    public static final BooleanSupplier AWAITED = () -> false;
+
+    public final Request request;
+    final int bytes;
+    final long deadlineNanos;
+    public final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private final PendingProposals pending;
+    private final BooleanSupplier abandoned;
+
+    /** Whether its duration is measured; used on the loop only. */
+    boolean timed;
+
+    Proposal(Request request, int bytes, long deadlineNanos, PendingProposals pending) {
+        this(request, bytes, deadlineNanos, pending, AWAITED);
+    }
+
+    Proposal(Request request, int bytes, long deadlineNanos, PendingProposals pending, BooleanSupplier abandoned) {
+        this.abandoned = abandoned;
+        this.request = request;
+        this.bytes = bytes;
+        this.deadlineNanos = deadlineNanos;
+        this.pending = pending;
+    }
+
+    /**
+     * Whether it goes before others. A process does nothing until it has a lease, and the keys of a dead one block
+     * others until its lease has expired. A request with an id keeps its place, because the answers to older ids are
+     * forgotten.
+     */
+    boolean isUrgent() {
+        return (request.command() instanceof Command.LeaseGrant || request.command() instanceof Command.LeaseExpire)
+                && request.id() == null;
+    }
+
+    /** Fails the proposal if its caller has left, and returns whether it has. It must be in no log. */
+    boolean dropIfAbandoned() {
+        if (!abandoned.getAsBoolean()) {
+            return false;
+        }
+        fail(new ReplicationException(ReplicationException.Kind.TIMED_OUT, "the caller has left"));
+        return true;
+    }
+
+    boolean isOverdue(long nowNanos) {
+        return nowNanos - deadlineNanos >= 0;
+    }
+
+    /** Completes the proposal; no effect if it has completed or failed. */
+    public void complete(Outcome result) {
+        if (outcome.complete(result)) {
+            pending.completed(bytes, false);
+        }
+    }
+
+    /** Fails a proposal that was not admitted, and so is not counted. */
+    void refuse(ReplicationException reason) {
+        outcome.completeExceptionally(reason);
+    }
+
+    /** Fails the proposal; no effect if it has completed or failed. */
+    public void fail(ReplicationException failure) {
+        if (outcome.completeExceptionally(failure)) {
+            pending.completed(bytes, true);
+        }
+    }
+}

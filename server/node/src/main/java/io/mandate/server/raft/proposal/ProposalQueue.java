@@ -1,0 +1,257 @@
+package io.mandate.server.raft.proposal;
+
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Request;
+import io.mandate.raft.Position;
+import io.mandate.server.meter.Histogram;
+import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.ReplicationException.Kind;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of this node's clients to one group. They wait until the group has a leader; what waits together travels
+ * together, the {@linkplain Proposal#isUrgent urgent} ones first, and without those whose callers have left.
+ * {@link #propose} and the counters are thread-safe, everything else runs on the node's loop.
+ *
+ * <p>A request that this node has appended to its log completes when an entry is applied at its index: with the outcome
+ * if it is the same entry, and otherwise it can never be committed, and is proposed again without harm.
+ */
+public final class ProposalQueue {
+    private record Appended(Position position, RequestBatch batch) {}
+
+    private final RaftSettings settings;
+    private final LongSupplier nanoTime;
+    private final PendingProposals pending;
+    private final Queue<Proposal> added = new ConcurrentLinkedQueue<>();
+    private final Deque<Proposal> urgent = new ArrayDeque<>();
+    private final Deque<Proposal> ordinary = new ArrayDeque<>();
+
+    /** In the order of their indexes. */
+    private final Deque<Appended> appended = new ArrayDeque<>();
+
+    /** From 0.1 ms to 13 s. */
+    private final Histogram durations = Histogram.exponential(0.0001, 2, 18);
+
+    private volatile boolean stopped;
+
+    /** @param nanoTime the loop's clock */
+    public ProposalQueue(RaftSettings settings, LongSupplier nanoTime) {
+        this.settings = settings;
+        this.nanoTime = nanoTime;
+        this.pending = new PendingProposals(settings);
+    }
+
+    public int pending() {
+        return pending.count();
+    }
+
+    /** Whether requests wait for entries that this node has appended, perhaps in an earlier term. */
+    public boolean hasAppended() {
+        return !appended.isEmpty();
+    }
+
+    public Histogram durations() {
+        return durations;
+    }
+
+    public long failed() {
+        return pending.failed();
+    }
+
+    /**
+     * Adds a request; the caller then wakes the loop.
+     *
+     * @param bytes the encoded size of the request
+     */
+    CompletableFuture<Outcome> propose(Request request, int bytes) {
+        return propose(request, bytes, Proposal.AWAITED);
+    }
+
+    /** As above, for a caller that may leave. */
+    public CompletableFuture<Outcome> propose(Request request, int bytes, BooleanSupplier abandoned) {
+        Proposal proposal = new Proposal(request, bytes, deadlineNanos(), pending, abandoned);
+        add(proposal);
+        return proposal.outcome;
+    }
+
+    /** Creates a proposal for {@link #add}. */
+    public Proposal proposal(Request request, int bytes) {
+        return new Proposal(request, bytes, deadlineNanos(), pending);
+    }
+
+    private long deadlineNanos() {
+        return nanoTime.getAsLong() + settings.requestTimeoutMillis() * 1_000_000;
+    }
+
+    /** Adds a proposal, or fails it because of a limit, which its failure names. */
+    public void add(Proposal proposal) {
+        if (proposal.bytes > settings.requestBytesMax()) {
+            proposal.refuse(new ReplicationException(
+                    Kind.REQUEST_TOO_LARGE,
+                    "a request of " + proposal.bytes + " bytes is above the limit of " + settings.requestBytesMax()));
+        } else if (!pending.admit(proposal.bytes, proposal.isUrgent())) {
+            proposal.refuse(new ReplicationException(
+                    Kind.TOO_MANY_REQUESTS, pending.limits() + ", are waiting on this node: retry later"));
+        } else {
+            added.add(proposal);
+            if (stopped) {
+                failAdded();
+            }
+        }
+    }
+
+    /** Packs the next batch; nothing if no request waits. */
+    public Optional<RequestBatch> next(int version) {
+        takeAdded();
+        List<Proposal> packed = new ArrayList<>();
+        int bytes = 0;
+        for (Proposal next = pollWaiting(); next != null; next = pollWaiting()) {
+            if (!packed.isEmpty()
+                    && (bytes + next.bytes > RequestBatch.BYTES_MAX || packed.size() == RequestBatch.REQUESTS_MAX)) {
+                waitingLike(next).addFirst(next);
+                break;
+            }
+            if (!next.outcome.isDone() && !next.dropIfAbandoned()) {
+                packed.add(next);
+                bytes += next.bytes;
+            }
+        }
+        if (packed.isEmpty()) {
+            return Optional.empty();
+        }
+        time(packed.get(0));
+        return Optional.of(RequestBatch.of(packed, version));
+    }
+
+    private @Nullable Proposal pollWaiting() {
+        return urgent.isEmpty() ? ordinary.pollFirst() : urgent.pollFirst();
+    }
+
+    private Deque<Proposal> waitingLike(Proposal proposal) {
+        return proposal.isUrgent() ? urgent : ordinary;
+    }
+
+    /** Only the oldest request of a batch is measured, so the cost does not grow with the load. */
+    private void time(Proposal oldest) {
+        if (!oldest.timed) {
+            oldest.timed = true;
+            long startNanos = oldest.deadlineNanos - settings.requestTimeoutMillis() * 1_000_000;
+            oldest.outcome.whenComplete(
+                    (outcome, failure) -> durations.observeNanos(nanoTime.getAsLong() - startNanos));
+        }
+    }
+
+    private void takeAdded() {
+        for (Proposal next = added.poll(); next != null; next = added.poll()) {
+            waitingLike(next).addLast(next);
+        }
+    }
+
+    /** A batch was certainly not appended, or can never be committed: its requests wait again. */
+    public void putBack(RequestBatch batch) {
+        List<Proposal> proposals = batch.proposals();
+        for (int i = proposals.size() - 1; i >= 0; i--) {
+            waitingLike(proposals.get(i)).addFirst(proposals.get(i));
+        }
+    }
+
+    /**
+     * This node leads and has appended a batch. What it had appended there in an earlier term, another leader has
+     * removed from this log; but a third member may still have it, lead, and commit it, so its outcome is unknown.
+     */
+    public void appended(Position position, RequestBatch batch) {
+        while (!appended.isEmpty() && appended.getLast().position().index() >= position.index()) {
+            fail(
+                    appended.removeLast().batch(),
+                    new ReplicationException(Kind.LEADER_CHANGED, "the leader has changed, and removed the request"));
+        }
+        appended.addLast(new Appended(position, batch));
+    }
+
+    /** Returns the requests of this node that the entry at a position has, and which the caller completes. */
+    public List<Proposal> applied(Position position) {
+        List<Proposal> own = List.of();
+        while (!appended.isEmpty() && appended.getFirst().position().index() <= position.index()) {
+            Appended first = appended.removeFirst();
+            if (first.position().equals(position)) {
+                own = first.batch().proposals();
+            } else {
+                putBack(first.batch());
+            }
+        }
+        return own;
+    }
+
+    /** A snapshot has replaced the log up to {@code index}: whether it contains the requests is unknown. */
+    public void restored(long index) {
+        while (!appended.isEmpty() && appended.getFirst().position().index() <= index) {
+            fail(
+                    appended.removeFirst().batch(),
+                    new ReplicationException(
+                            Kind.LEADER_CHANGED, "the leader has changed, and its snapshot replaced the request"));
+        }
+    }
+
+    public static void fail(RequestBatch batch, ReplicationException failure) {
+        batch.proposals().forEach(proposal -> proposal.fail(failure));
+    }
+
+    /** Fails overdue requests. */
+    public void expire(long nowNanos) {
+        takeAdded();
+        expire(urgent, nowNanos);
+        expire(ordinary, nowNanos);
+        for (Appended entry : appended) {
+            List<Proposal> proposals = entry.batch().proposals();
+            // Urgent requests may stand before older ones, and are then up to a request timeout younger.
+            if (!proposals.get(0).isOverdue(nowNanos) && !proposals.get(0).isUrgent()) {
+                return;
+            }
+            for (Proposal proposal : proposals) {
+                if (proposal.isOverdue(nowNanos)) {
+                    proposal.fail(new ReplicationException(Kind.TIMED_OUT, "no majority within the request timeout"));
+                }
+            }
+        }
+    }
+
+    /** Those whose callers have left are dropped early, or they would use up the limit while there is no leader. */
+    private static void expire(Deque<Proposal> waiting, long nowNanos) {
+        for (Proposal first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
+            if (first.isOverdue(nowNanos)) {
+                first.fail(new ReplicationException(Kind.NO_LEADER, "no leader within the request timeout"));
+            } else if (!first.dropIfAbandoned()) {
+                return;
+            }
+            waiting.removeFirst();
+        }
+    }
+
+    /** Fails all requests, and all that are added from now on. */
+    public void stop() {
+        stopped = true;
+        failAdded();
+        for (Proposal next = pollWaiting(); next != null; next = pollWaiting()) {
+            next.fail(ReplicationException.stopping());
+        }
+        appended.forEach(batch -> fail(batch.batch(), ReplicationException.stopping()));
+        appended.clear();
+    }
+
+    private void failAdded() {
+        for (Proposal next = added.poll(); next != null; next = added.poll()) {
+            next.fail(ReplicationException.stopping());
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.mandate.server.raft.proposal;
+
+import io.mandate.keyspace.api.MalformedDataException;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.codec.RequestCodec;
+import io.mandate.raft.Command;
+import io.mandate.server.raft.transport.PeerVersions;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Requests that travel together: as one log entry, or in one call to the leader. Encoded as
+ *
+ * <pre>
+ *   format (1) | count (4) | requests
+ * </pre>
+ *
+ * The version of the peer protocol determines the format, see {@link #formatOf}: a new command, or a changed one, needs
+ * a new version. A batch is encoded in the version that all members speak, so that no member has an entry in its log
+ * that it cannot read.
+ *
+ * <p>On the node that proposed it, a batch has its proposals, and is applied without decoding.
+ */
+public final class RequestBatch implements Command {
+    /**
+     * Requests in one batch: enough that the cost of an entry is negligible, few enough that it is applied within a few
+     * milliseconds.
+     */
+    static final int REQUESTS_MAX = 512;
+
+    /** Bytes in one batch, unless a single request is larger. */
+    static final int BYTES_MAX = 1 << 20;
+
+    /** The room before a batch for the term and the kind of its log entry, so that the entry needs no copy. */
+    public static final int ENTRY_HEADER_BYTES = 8 + 1;
+
+    private static final int HEADER_BYTES = 1 + 4;
+
+    /** Makes something of a decoded request and its encoded size. */
+    public interface Decoded<T> {
+        T of(Request request, int bytes);
+    }
+
+    private final byte[] entry;
+    private List<Proposal> proposals;
+
+    private RequestBatch(byte[] entry, List<Proposal> proposals) {
+        this.entry = entry;
+        this.proposals = proposals;
+    }
+
+    /** @param version the version of the peer protocol that all readers speak */
+    static RequestBatch of(List<Proposal> proposals, int version) {
+        int requestBytes = 0;
+        for (Proposal proposal : proposals) {
+            requestBytes += proposal.bytes;
+        }
+        ByteBuffer entry = ByteBuffer.allocate(ENTRY_HEADER_BYTES + HEADER_BYTES + requestBytes);
+        entry.position(ENTRY_HEADER_BYTES).put((byte) formatOf(version)).putInt(proposals.size());
+        for (Proposal proposal : proposals) {
+            RequestCodec.write(proposal.request, entry);
+        }
+        return new RequestBatch(entry.array(), proposals);
+    }
+
+    /** @param entry an entry of the log, as {@code EntryCodec} defines it */
+    public static RequestBatch ofEntry(byte[] entry) {
+        return new RequestBatch(entry, List.of());
+    }
+
+    /** The entry in the log, whose header the caller sets. */
+    public byte[] entry() {
+        return entry;
+    }
+
+    @Override
+    public int bytes() {
+        return entry.length;
+    }
+
+    /** The batch without the header of an entry. */
+    public ByteBuffer encoded() {
+        return ByteBuffer.wrap(entry, ENTRY_HEADER_BYTES, entry.length - ENTRY_HEADER_BYTES);
+    }
+
+    /** The requests that wait for their outcomes on this node. */
+    public List<Proposal> proposals() {
+        return proposals;
+    }
+
+    /**
+     * Forgets the proposals, whose outcomes are known now. The entry stays in memory for some time, for members that
+     * lack it.
+     */
+    public void completed() {
+        proposals = List.of();
+    }
+
+    /** @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch */
+    public List<Request> requests(PeerVersions versions) {
+        if (proposals.isEmpty()) {
+            return decode(encoded(), versions, (request, bytes) -> request);
+        }
+        List<Request> requests = new ArrayList<>(proposals.size());
+        for (Proposal proposal : proposals) {
+            requests.add(proposal.request);
+        }
+        return requests;
+    }
+
+    /**
+     * The format that nodes with a version of the peer protocol read: version 2 was the first one that is
+     * distinguishable, and formats are counted from 1.
+     */
+    static int formatOf(int version) {
+        return version - 1;
+    }
+
+    /**
+     * Returns why a node that speaks {@code versions} cannot read a batch, as far as its header shows; does not change
+     * the buffer.
+     */
+    public static Optional<String> rejectionReason(ByteBuffer bytes, PeerVersions versions) {
+        if (bytes.remaining() < HEADER_BYTES) {
+            return Optional.of("a batch of " + bytes.remaining() + " bytes");
+        }
+        int format = bytes.get(bytes.position()) & 0xff;
+        if (format < 1 || format > formatOf(versions.highest())) {
+            return Optional.of("a batch of format " + format + ", this release reads formats up to "
+                    + formatOf(versions.highest()) + ": run the release that wrote it, or a newer one");
+        }
+        int count = bytes.getInt(bytes.position() + 1);
+        if (count < 1 || count > REQUESTS_MAX) {
+            return Optional.of("a batch of " + count + " requests, expected 1 to " + REQUESTS_MAX);
+        }
+        return Optional.empty();
+    }
+
+    /** @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch */
+    public static <T> List<T> decode(ByteBuffer bytes, PeerVersions versions, Decoded<T> decoded) {
+        rejectionReason(bytes, versions).ifPresent(reason -> {
+            throw new UnreadableBatchException(reason);
+        });
+        bytes.get();
+        int count = bytes.getInt();
+        List<T> requests = new ArrayList<>(count);
+        try {
+            for (int i = 0; i < count; i++) {
+                int start = bytes.position();
+                Request request = RequestCodec.read(bytes);
+                requests.add(decoded.of(request, bytes.position() - start));
+            }
+        } catch (MalformedDataException | IllegalArgumentException malformed) {
+            throw new UnreadableBatchException(
+                    "request " + requests.size() + " of a batch of " + count + ": " + malformed.getMessage());
+        }
+        if (bytes.hasRemaining()) {
+            throw new UnreadableBatchException(bytes.remaining() + " bytes after a batch of " + count + " requests");
+        }
+        return requests;
+    }
+}

@@ -1,0 +1,58 @@
+package io.mandate.server.raft.host;
+
+import static io.mandate.server.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mandate.server.raft.snapshot.SnapshotFiles;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The applied index of a replica, whether it advances by entries or by snapshots. */
+class AppliedIndexTest {
+    @TempDir
+    Path directory;
+
+    private long snapshotIndex(long member) {
+        Path snapshots = directory.resolve("member-" + member).resolve("snapshots/0");
+        return new SnapshotFiles(snapshots)
+                .latest()
+                .map(stored -> stored.snapshot().last().index())
+                .orElse(0L);
+    }
+
+    @Test
+    void aLoadedSnapshotCountsAsApplied() {
+        try (TestCluster cluster = new TestCluster(directory, 1, 1)) {
+            cluster.start(1, false);
+            cluster.put(0, "a", "1");
+            long applied = cluster.get(1).status().appliedIndex();
+            eventually("a snapshot of all", () -> snapshotIndex(1) >= applied);
+            cluster.stop(1);
+            cluster.start(1, false);
+            assertThat(cluster.get(1).keyspace().revision()).isEqualTo(2);
+            assertThat(cluster.get(1).status().appliedIndex()).isGreaterThanOrEqualTo(applied);
+            assertThat(cluster.get(1).status().committedIndex()).isGreaterThanOrEqualTo(applied);
+        }
+    }
+
+    /**
+     * No entry follows the snapshot that a leader installs: a waiter for its index must not wait for the next write.
+     */
+    @Test
+    void waitingForAnIndexEndsWithAnInstalledSnapshot() {
+        try (TestCluster cluster = new TestCluster(directory, 3, 50).startAll()) {
+            long lagging = TestCluster.id(cluster.follower());
+            cluster.stop(lagging);
+            for (int i = 0; i < 200; i++) {
+                cluster.put(0, "k", "v" + i);
+            }
+            long leader = TestCluster.id(cluster.leader());
+            long applied = cluster.get(leader).status().appliedIndex();
+            eventually("the log to end with a snapshot", () -> snapshotIndex(leader) >= applied - 50);
+            cluster.start(lagging, false);
+            assertThat(TestCluster.read(cluster.get(lagging), "k")).isEqualTo("v199");
+            eventually("its index", () -> cluster.get(lagging).status().appliedIndex() >= applied);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.mandate.server.raft.proposal;
+
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.keyspace.codec.RequestCodec;
+import io.mandate.server.raft.RaftSettings;
+import java.util.stream.Stream;
+
+/** Batches of requests, which only the test completes. */
+public final class TestBatches {
+    private static final ProposalQueue QUEUE = new ProposalQueue(RaftSettings.DEFAULT, System::nanoTime);
+
+    private TestBatches() {}
+
+    public static Proposal put(String key) {
+        Request request = Request.of(TxnOperation.Put.of(Bytes.utf8(key), Bytes.utf8("v")));
+        return QUEUE.proposal(request, RequestCodec.size(request));
+    }
+
+    /** @param version the version of the peer protocol that its readers speak */
+    public static RequestBatch of(int version, String... keys) {
+        return RequestBatch.of(Stream.of(keys).map(TestBatches::put).toList(), version);
+    }
+}
