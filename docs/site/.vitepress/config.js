@@ -34,9 +34,9 @@ export default defineConfig({
         search: { provider: 'local', options: { detailedView: true } },
         outline: [2, 3],
         nav: [
-            { text: 'Install', link: '/docs/install' },
-            { text: 'Guides', link: '/docs/library/elections', activeMatch: '/docs/guides/' },
-            { text: 'Operations', link: '/docs/operations' },
+            { text: 'Library', link: '/docs/library/elections', activeMatch: '/docs/library/' },
+            { text: 'Server', link: '/docs/server/install', activeMatch: '/docs/server/' },
+            { text: 'Performance', link: '/docs/performance' },
             { text: 'Architecture', link: '/ARCHITECTURE' },
             // With a target the browser loads the page, and not VitePress.
             { text: 'Javadoc', link: '/api/index.html', target: '_self' },

@@ -1,4 +1,5 @@
-const library = (...names) => names.map((name) => `docs/library/${name}`)
+const pagesOf = (folder) => (...names) => names.map((name) => `docs/${folder}/${name}`)
+const [library, server, internals] = ['library', 'server', 'internals'].map(pagesOf)
 
 /** Each section lists beginnings of paths. A page goes to the longest that fits, and the empty one fits all. */
 const SECTIONS = [
@@ -6,9 +7,9 @@ const SECTIONS = [
     { text: 'Library', paths: library('elections', 'partitions', '', 'spring/') },
     { text: 'Guards', paths: library('guards/index', 'guards/jdbc', 'guards/') },
     { text: 'Stores', paths: library('stores/index', 'stores/'), shut: true },
-    { text: 'Server', paths: ['docs/server/install', 'docs/server/'] },
+    { text: 'Server', paths: server('install', 'configuration', 'security', 'members', '') },
     { text: 'Reference', paths: ['docs/reference/', 'docs/'] },
-    { text: 'Internals', paths: ['ARCHITECTURE.md', 'docs/internals/'], shut: true },
+    { text: 'Internals', paths: ['ARCHITECTURE.md', ...internals('raft', 'log', 'groups', '')], shut: true },
     { text: 'Project', paths: [''], shut: true },
 ]
 const LONGEST_FIRST = SECTIONS.flatMap((section) => section.paths).sort((a, b) => b.length - a.length)

@@ -42,20 +42,20 @@ for (const colorScheme of ['light', 'dark']) {
             await photograph(page, `home-${colorScheme}`)
             await page.getByRole('button', { name: 'Search' }).click()
             await page.locator('#localsearch-input').fill('majority is lost')
-            await page.locator('a.result[href$="operations.html#the-majority-is-lost"]').click()
+            await page.locator('a.result[href$="backup.html#the-majority-is-lost"]').click()
             await page.locator('main h2#the-majority-is-lost').waitFor()
             await photograph(page, `guide-${colorScheme}`)
         }))
 }
 
-test('diagrams are drawn', () => visit('docs/structure.html', { colorScheme: 'dark' }, async (page) => {
+test('diagrams are drawn', () => visit('docs/internals/structure.html', { colorScheme: 'dark' }, async (page) => {
     await page.locator('.diagram svg text', { hasText: 'stores/etcd' }).first().waitFor()
     await photograph(page, 'diagram')
 }))
 
 test('the sidebar has every page of docs/', () => visit('ARCHITECTURE.html', {}, async (page) => {
     const links = await page.locator('.VPSidebar a').evaluateAll((all) => all.map((link) => link.href))
-    const pages = filesIn(join(PROJECT, 'docs')).filter((file) => file.endsWith('.md'))
+    const pages = filesIn(join(PROJECT, 'docs')).filter((file) => file.endsWith('.md') && !file.startsWith('site/'))
     assert.deepEqual(pages.filter((file) => !links.includes(`${HOME}docs/${file.replace(/md$/, 'html')}`)), [])
     await photograph(page, 'architecture')
 }))
