@@ -525,7 +525,7 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler.plugin.version}</version>
           <configuration>
-            <!-- For tests, which see all classes (docs/decisions/010). -->
+            <!-- For tests, which see all classes (docs/internals/packaging.md). -->
             <useModulePath>false</useModulePath>
             <showWarnings>true</showWarnings>
             <compilerArgs>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Builds the modules first that the longest row of others waits for: docs/decisions/000. -->
+<!-- Builds the critical path of modules first. -->
 <extensions xmlns="http://maven.apache.org/EXTENSIONS/1.0.0"
   xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
   xsi:schemaLocation="http://maven.apache.org/EXTENSIONS/1.0.0 http://maven.apache.org/xsd/core-extensions-1.0.0.xsd">

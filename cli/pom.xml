@@ -126,7 +126,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- Not a module: docs/decisions/010. -->
+              <!-- Not a module: docs/internals/packaging.md. -->
               <Automatic-Module-Name>io.mandate.cli</Automatic-Module-Name>
             </manifestEntries>
           </archive>

@@ -48,7 +48,7 @@ function classPath(modules) {
     return [...new Set(entries)].join(delimiter)
 }
 
-/** On the class path, because some of the jars are no Java modules (docs/decisions/010). */
+/** On the class path, because some of the jars are no Java modules (docs/internals/packaging.md). */
 export function buildJavadoc(destination) {
     const api = apiModules(PROJECT)
     const options = [

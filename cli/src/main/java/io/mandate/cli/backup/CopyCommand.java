@@ -108,7 +108,7 @@ public final class CopyCommand implements Callable<Integer> {
             }
             if (present.getHeader().getRevision() < origin.getRevision()) {
                 notice("the destination's revisions, and so its fencing tokens, are below the source's. Before"
-                        + " elections move, see 'Moving from etcd' in docs/server/operations.md");
+                        + " elections move, see 'Moving from etcd' in docs/server/backup.md");
             }
             CopyWriter writer = new CopyWriter(source, destination, leases);
             new KeyspaceCopy(source, keys, writer, this::notice)

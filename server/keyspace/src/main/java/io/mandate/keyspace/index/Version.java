@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public class Version {
     /**
      * The memory of a version in addition to key and value: object, two array headers, index node, history reference.
-     * See docs/decisions/002.
+     * See docs/internals/keyspace.md.
      */
     public static final int OVERHEAD_BYTES = 100;
 

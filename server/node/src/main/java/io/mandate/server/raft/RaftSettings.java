@@ -14,8 +14,8 @@ public record RaftSettings(
         int groups, long heartbeatMillis, long electionTimeoutMillis, long snapshotCount, int requestBytesMax) {
 
     /**
-     * Each group costs a node memory and heartbeats even while it is idle (docs/decisions/008); the cost of 64 was
-     * measured and is acceptable.
+     * Each group costs a node memory and heartbeats even while it is idle. docs/performance.md has the cost of
+     * several.
      */
     public static final int GROUPS_MAX = 64;
 

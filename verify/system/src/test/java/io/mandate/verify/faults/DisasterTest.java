@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two rehearsals of docs/server/operations.md: all disks are lost, and the majority is. */
+/** The two rehearsals of docs/server/backup.md: all disks are lost, and the majority is. */
 @Tag("integration")
 @Timeout(600)
 class DisasterTest {

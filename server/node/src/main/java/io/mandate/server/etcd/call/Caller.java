@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * read barrier. And a request is accepted only by a version of the users that is not older than its group's
  * {@linkplain io.mandate.keyspace.Keyspace#authFence fence}, which every change raises in all groups before it is
  * acknowledged: a write carries its version through the log, and a read compares it afterwards (A1,
- * docs/decisions/023).
+ * docs/internals/auth.md).
  */
 public final class Caller {
     /** Each further attempt needs another change of users within a round trip. */

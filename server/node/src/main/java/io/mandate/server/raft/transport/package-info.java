@@ -1,6 +1,6 @@
 /**
  * The connections between the nodes of a cluster: messages, which may be lost, and calls with an answer
- * (docs/decisions/003).
+ * (docs/internals/transport.md).
  */
 @NullMarked
 package io.mandate.server.raft.transport;

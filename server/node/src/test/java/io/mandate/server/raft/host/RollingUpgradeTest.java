@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster of two releases: the current one, and one that speaks one version more. The steps are those of
- * docs/server/operations.md.
+ * docs/server/upgrades.md.
  */
 @Tag("integration")
 @Timeout(180)
