@@ -1,5 +1,6 @@
 package io.mandate.tls;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -7,7 +8,6 @@ import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.spec.ECGenParameterSpec;
 import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -24,6 +24,11 @@ import java.util.regex.Pattern;
 public final class PrivateKeys {
     private static final Pattern PEM =
             Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END");
+
+    /** The tag of the field {@code parameters [0]} (RFC 5915, section 3). */
+    private static final byte CURVE_TAG = (byte) 0xa0;
+
+    private static final String CURVE_REMEDY = "use a key on the named curve P-256, P-384 or P-521";
 
     private PrivateKeys() {}
 
@@ -76,12 +81,24 @@ public final class PrivateKeys {
         ByteBuffer key = ByteBuffer.wrap(next(ByteBuffer.wrap(der)));
         next(key); // The version.
         byte[] secret = next(key);
-        // The secret is as long as the curve's order, and TLS has one curve of each length.
-        AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
-        curve.init(new ECGenParameterSpec("secp" + Math.min(8 * secret.length, 521) + "r1"));
         return KeyFactory.getInstance("EC")
-                .generatePrivate(
-                        new ECPrivateKeySpec(new BigInteger(1, secret), curve.getParameterSpec(ECParameterSpec.class)));
+                .generatePrivate(new ECPrivateKeySpec(new BigInteger(1, secret), curve(key)));
+    }
+
+    /** The curve whose OID follows the secret. */
+    private static ECParameterSpec curve(ByteBuffer key) throws GeneralSecurityException {
+        if (!key.hasRemaining() || key.get(key.position()) != CURVE_TAG) {
+            throw new GeneralSecurityException("the EC private key does not name its curve: " + CURVE_REMEDY);
+        }
+        AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+        try {
+            curve.init(next(key));
+        } catch (IOException unknown) {
+            throw new GeneralSecurityException(
+                    "the curve of the EC private key is unknown (" + unknown.getMessage() + "): " + CURVE_REMEDY,
+                    unknown);
+        }
+        return curve.getParameterSpec(ECParameterSpec.class);
     }
 
     private static BigInteger integer(ByteBuffer der) {
