@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Opens ZooKeeper by addresses such as {@code zk://zk1:2181,zk2:2181/app}. The environment variable
- * {@value #DIGEST_VARIABLE} may have a user and a password, as for {@link ZooKeeperOptions#withDigest}, with a colon
- * between them. TLS and SASL are set by the system properties of ZooKeeper's client.
+ * Opens ZooKeeper by addresses such as {@code zk://zk1:2181,zk2:2181/app}, or with {@code zookeeper} for {@code zk}.
+ * The environment variable {@value #DIGEST_VARIABLE} may have a user and a password, as for
+ * {@link ZooKeeperOptions#withDigest}, with a colon between them. TLS and SASL are set by the system properties of
+ * ZooKeeper's client.
  */
 public final class ZooKeeperStoreProvider implements StoreProvider {
     static final String DIGEST_VARIABLE = "ZOOKEEPER_DIGEST";
@@ -29,7 +30,7 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
 
     @Override
     public List<String> schemes() {
-        return List.of(SCHEME);
+        return List.of(SCHEME, "zookeeper");
     }
 
     @Override

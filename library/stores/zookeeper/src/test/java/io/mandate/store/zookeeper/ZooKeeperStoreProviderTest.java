@@ -23,6 +23,13 @@ class ZooKeeperStoreProviderTest {
     }
 
     @Test
+    void theSchemeMayBeSpelledOut() {
+        try (LeaseStore store = Stores.open("zookeeper://127.0.0.1:1/app")) {
+            assertThat(store.guarantees().store()).isEqualTo("ZooKeeper at 127.0.0.1:1/app");
+        }
+    }
+
+    @Test
     void credentialsComeFromTheEnvironment() {
         Map<String, String> environment = Map.of("ZOOKEEPER_DIGEST", "app:secret");
 
