@@ -74,6 +74,11 @@ public record JdbcOptions(
         return new JdbcOptions(table, replication, limit, notifications);
     }
 
+    /** The same as {@link #timeout(Duration)}, under the name that it has in the options of the other stores. */
+    public JdbcOptions withTimeout(Duration limit) {
+        return timeout(limit);
+    }
+
     /**
      * On PostgreSQL: hears of changes at once, by {@code LISTEN}, and not only by polling; so a successor leads within
      * milliseconds after a leader has resigned. All processes of an election should have this option.

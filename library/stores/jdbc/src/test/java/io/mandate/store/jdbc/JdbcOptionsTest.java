@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,5 +42,13 @@ class JdbcOptionsTest {
         assertThatThrownBy(() -> JdbcOptions.DEFAULT.timeout(timeout))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll(timeout.toString(), "PT0.05S", "PT1M");
+    }
+
+    @Test
+    void withTimeoutChangesOnlyTheTimeout() {
+        Duration limit = Duration.ofSeconds(7);
+
+        assertThat(JdbcOptions.DEFAULT.table("other").withTimeout(limit))
+                .isEqualTo(new JdbcOptions("other", Replication.UNDECLARED, limit, null));
     }
 }

@@ -29,8 +29,8 @@ class RecordSqlTest {
 
     @Test
     void theGuideHasEachDefinition() throws IOException {
-        String guide =
-                Files.readString(Path.of("../../../docs/library/stores/jdbc.md")).replaceAll("\\s+", " ");
+        String guide = Files.readString(Path.of("../../../docs/library/stores/jdbc.md"))
+                .replaceAll("\\s+", " ");
 
         assertThat(Dialect.values())
                 .allSatisfy(dialect -> assertThat(guide).contains(dialect.tableDefinition("mandate") + ";"));
