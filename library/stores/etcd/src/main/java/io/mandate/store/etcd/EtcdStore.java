@@ -1,16 +1,10 @@
 package io.mandate.store.etcd;
 
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.MetadataUtils;
 import io.mandate.election.internal.work.CompletionFailure;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalDelete;
@@ -22,13 +16,11 @@ import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
-import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseRevokeRequest;
-import io.mandate.etcdapi.MemberListRequest;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.RequestOp;
@@ -43,14 +35,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The election library's store on anything that speaks etcd v3: a Mandate cluster, a Mandate node in this JVM, or etcd
@@ -75,9 +63,6 @@ public final class EtcdStore implements LeaseStore {
     private static final long MANDATE_TTL_MILLIS_MIN = 100;
     private static final long ETCD_TTL_MILLIS_MIN = 2_000;
     private static final long ETCD_TTL_MILLIS_STEP = 1_000;
-
-    /** For the first answer: the machine may still be starting its services. */
-    private static final long CONNECT_TIMEOUT_MILLIS = 10_000;
 
     private static final String PERMISSIONS =
             " (an election NAME needs readwrite for the prefixes NAME/ and mandate/history/NAME)";
@@ -106,7 +91,7 @@ public final class EtcdStore implements LeaseStore {
         this.keepAlives = new KeepAlives(endpoints, requestTimeout);
         this.watches = new Watches(endpoints);
         this.timeoutMillis = requestTimeout.toMillis();
-        this.groups = askGroups(group);
+        this.groups = new Greeting(endpoints, timeoutMillis).askGroups(group);
         boolean mandate = groups > 0;
         this.guarantees = new StoreGuarantees(
                 (mandate ? "Mandate at " : "etcd at ") + endpoints.name(),
@@ -217,88 +202,6 @@ public final class EtcdStore implements LeaseStore {
     /** How many groups the store has; 0 if it is an etcd, which knows of none. */
     public int groups() {
         return groups;
-    }
-
-    /**
-     * How many groups a Mandate has, by its answer to the greeting; 0 for an etcd, which ignores the greeting.
-     *
-     * @param group to use
-     */
-    private int askGroups(int group) {
-        long beginNanos = System.nanoTime();
-        long patienceMillis = Math.max(50, timeoutMillis / endpoints.count());
-        ColdStart coldStart = ColdStart.ofThisProcess();
-        for (int asked = 1; ; asked++) {
-            Link link = endpoints.current(Endpoints.Lane.KEYS);
-            try {
-                return greet(link.channel(), patienceMillis, group);
-            } catch (StatusRuntimeException failed) {
-                Status.Code why = failed.getStatus().getCode();
-                String text = failed.getStatus().getDescription();
-                if (why == Status.Code.UNAUTHENTICATED || EtcdSecurity.isTokenRefused(text)) {
-                    if (asked < Unary.TOKENS_MAX && EtcdSecurity.isTokenRefused(text)) {
-                        continue;
-                    }
-                    throw new StoreException(
-                            "the store at " + endpoints.name() + " refuses this client (" + text
-                                    + "): check its user and password, or its certificate",
-                            failed);
-                }
-                if (why == Status.Code.INVALID_ARGUMENT) {
-                    throw new StoreException(
-                            "the store at " + endpoints.name() + " refuses group " + group + ": "
-                                    + failed.getStatus().getDescription(),
-                            failed);
-                }
-                endpoints.leave(link);
-                long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
-                // A slow answer gets more time than a refused connection: this process, too, may just have started.
-                long waitMillis = why == Status.Code.DEADLINE_EXCEEDED
-                        ? Math.max(timeoutMillis, CONNECT_TIMEOUT_MILLIS)
-                        : timeoutMillis;
-                if (why == Status.Code.DEADLINE_EXCEEDED && coldStart.goesOn()) {
-                    waitMillis = Math.max(waitMillis, waitedMillis + CONNECT_TIMEOUT_MILLIS / 2);
-                }
-                if (waitedMillis >= waitMillis) {
-                    throw new StoreException(
-                            "no store answers at " + endpoints.name() + " in " + waitedMillis + " ms (" + why
-                                    + Unary.tlsFailure(failed.getStatus())
-                                    + "): is it running, and is that its address?",
-                            failed);
-                }
-                patienceMillis = asked % endpoints.count() == 0 ? 2 * patienceMillis : patienceMillis;
-                patienceMillis = Math.min(patienceMillis, Math.max(1, waitMillis - waitedMillis));
-                // Refused connections fail at once.
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Unary.RETRY_PAUSE_MILLIS));
-            }
-        }
-    }
-
-    private int greet(Channel channel, long patienceMillis, int group) {
-        AtomicReference<Metadata> headers = new AtomicReference<>();
-        AtomicReference<Metadata> trailers = new AtomicReference<>();
-        ClientCalls.blockingUnaryCall(
-                ClientInterceptors.intercept(
-                        channel,
-                        MetadataUtils.newAttachHeadersInterceptor(StoreMetadata.hello()),
-                        MetadataUtils.newCaptureMetadataInterceptor(headers, trailers)),
-                // The status is for root only.
-                ClusterGrpc.getMemberListMethod(),
-                CallOptions.DEFAULT.withDeadlineAfter(patienceMillis, TimeUnit.MILLISECONDS),
-                MemberListRequest.getDefaultInstance());
-        return groupsOf(headers.get(), group);
-    }
-
-    private int groupsOf(@Nullable Metadata answered, int group) {
-        if (answered != null && answered.containsKey(StoreMetadata.HELLO)) {
-            String count = answered.get(StoreMetadata.GROUPS);
-            return count == null ? 1 : Integer.parseInt(count);
-        }
-        if (group != 0) {
-            throw new StoreException("group " + group + " was asked for, but what answers at " + endpoints.name()
-                    + " is no Mandate and has no groups: use group 0");
-        }
-        return 0;
     }
 
     @Override

@@ -1,0 +1,114 @@
+package io.mandate.store.etcd;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.mandate.election.store.StoreException;
+import io.mandate.etcdapi.ClusterGrpc;
+import io.mandate.etcdapi.MemberListRequest;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** The first request to a store, which tells a Mandate from an etcd. It is repeated until an endpoint answers. */
+final class Greeting {
+    /** For the first answer: the machine may still be starting its services. */
+    private static final long CONNECT_TIMEOUT_MILLIS = 10_000;
+
+    private final Endpoints endpoints;
+    private final long timeoutMillis;
+
+    /** @param timeoutMillis of the store's requests */
+    Greeting(Endpoints endpoints, long timeoutMillis) {
+        this.endpoints = endpoints;
+        this.timeoutMillis = timeoutMillis;
+    }
+
+    /**
+     * How many groups a Mandate has, by its answer to the greeting; 0 for an etcd, which ignores the greeting.
+     *
+     * @param group to use
+     */
+    int askGroups(int group) {
+        long beginNanos = System.nanoTime();
+        long attemptMillis = Math.max(50, timeoutMillis / endpoints.count());
+        ColdStart coldStart = ColdStart.ofThisProcess();
+        for (int asked = 1; ; asked++) {
+            Link link = endpoints.current(Endpoints.Lane.KEYS);
+            try {
+                return greet(link.channel(), attemptMillis, group);
+            } catch (StatusRuntimeException failed) {
+                Status.Code why = failed.getStatus().getCode();
+                String text = failed.getStatus().getDescription();
+                if (why == Status.Code.UNAUTHENTICATED || EtcdSecurity.isTokenRefused(text)) {
+                    if (asked < Unary.TOKENS_MAX && EtcdSecurity.isTokenRefused(text)) {
+                        continue;
+                    }
+                    throw new StoreException(
+                            "the store at " + endpoints.name() + " refuses this client (" + text
+                                    + "): check its user and password, or its certificate",
+                            failed);
+                }
+                if (why == Status.Code.INVALID_ARGUMENT) {
+                    throw new StoreException(
+                            "the store at " + endpoints.name() + " refuses group " + group + ": "
+                                    + failed.getStatus().getDescription(),
+                            failed);
+                }
+                endpoints.leave(link);
+                long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
+                // A slow answer gets more time than a refused connection: this process, too, may just have started.
+                long waitMillis = why == Status.Code.DEADLINE_EXCEEDED
+                        ? Math.max(timeoutMillis, CONNECT_TIMEOUT_MILLIS)
+                        : timeoutMillis;
+                if (why == Status.Code.DEADLINE_EXCEEDED && coldStart.goesOn()) {
+                    waitMillis = Math.max(waitMillis, waitedMillis + CONNECT_TIMEOUT_MILLIS / 2);
+                }
+                if (waitedMillis >= waitMillis) {
+                    throw new StoreException(
+                            "no store answers at " + endpoints.name() + " in " + waitedMillis + " ms (" + why
+                                    + Unary.tlsFailure(failed.getStatus())
+                                    + "): is it running, and is that its address?",
+                            failed);
+                }
+                attemptMillis = asked % endpoints.count() == 0 ? 2 * attemptMillis : attemptMillis;
+                attemptMillis = Math.min(attemptMillis, Math.max(1, waitMillis - waitedMillis));
+                // Refused connections fail at once.
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Unary.RETRY_PAUSE_MILLIS));
+            }
+        }
+    }
+
+    private int greet(Channel channel, long attemptMillis, int group) {
+        AtomicReference<Metadata> headers = new AtomicReference<>();
+        AtomicReference<Metadata> trailers = new AtomicReference<>();
+        ClientCalls.blockingUnaryCall(
+                ClientInterceptors.intercept(
+                        channel,
+                        MetadataUtils.newAttachHeadersInterceptor(StoreMetadata.hello()),
+                        MetadataUtils.newCaptureMetadataInterceptor(headers, trailers)),
+                // The status is for root only.
+                ClusterGrpc.getMemberListMethod(),
+                CallOptions.DEFAULT.withDeadlineAfter(attemptMillis, TimeUnit.MILLISECONDS),
+                MemberListRequest.getDefaultInstance());
+        return groupsOf(headers.get(), group);
+    }
+
+    private int groupsOf(@Nullable Metadata answered, int group) {
+        if (answered != null && answered.containsKey(StoreMetadata.HELLO)) {
+            String count = answered.get(StoreMetadata.GROUPS);
+            return count == null ? 1 : Integer.parseInt(count);
+        }
+        if (group != 0) {
+            throw new StoreException("group " + group + " was asked for, but what answers at " + endpoints.name()
+                    + " is no Mandate and has no groups: use group 0");
+        }
+        return 0;
+    }
+}
