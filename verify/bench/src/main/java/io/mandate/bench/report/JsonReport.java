@@ -1,5 +1,7 @@
 package io.mandate.bench.report;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import io.mandate.bench.metric.Metric;
 import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
@@ -13,6 +15,13 @@ import java.util.Map;
 
 /** The results for programs, with every sample. */
 public final class JsonReport {
+    /** One sample that is not a number must not cost the results of an hour. */
+    private static final Gson GSON = new GsonBuilder()
+            .setPrettyPrinting()
+            .disableHtmlEscaping()
+            .serializeSpecialFloatingPointValues()
+            .create();
+
     private JsonReport() {}
 
     /**
@@ -27,9 +36,7 @@ public final class JsonReport {
         List<Object> metrics = new ArrayList<>();
         Metrics.ALL.stream().filter(results::hasAny).forEach(metric -> metrics.add(metricOf(results, metric)));
         root.put("metrics", metrics);
-        StringBuilder text = new StringBuilder();
-        write(root, text, 0);
-        return text.append('\n').toString();
+        return GSON.toJson(root) + "\n";
     }
 
     private static Map<String, Object> metricOf(Results results, Metric metric) {
@@ -60,52 +67,5 @@ public final class JsonReport {
             fields.put(product.title().toLowerCase(Locale.ROOT), side);
         }
         return fields;
-    }
-
-    private static void write(Object value, StringBuilder text, int depth) {
-        if (value instanceof Map<?, ?> map) {
-            writeMap(map, text, depth);
-        } else if (value instanceof List<?> list) {
-            text.append('[');
-            String separator = "";
-            for (Object element : list) {
-                text.append(separator);
-                write(element, text, depth + 1);
-                separator = ", ";
-            }
-            text.append(']');
-        } else if (value instanceof Number) {
-            text.append(value);
-        } else {
-            writeString(String.valueOf(value), text);
-        }
-    }
-
-    private static void writeMap(Map<?, ?> map, StringBuilder text, int depth) {
-        text.append('{');
-        String separator = "";
-        for (Map.Entry<?, ?> entry : map.entrySet()) {
-            text.append(separator).append('\n').append("  ".repeat(depth + 1));
-            writeString(String.valueOf(entry.getKey()), text);
-            text.append(": ");
-            write(entry.getValue(), text, depth + 1);
-            separator = ",";
-        }
-        text.append('\n').append("  ".repeat(depth)).append('}');
-    }
-
-    private static void writeString(String value, StringBuilder text) {
-        text.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            if (c == '"' || c == '\\') {
-                text.append('\\').append(c);
-            } else if (c < ' ') {
-                text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-            } else {
-                text.append(c);
-            }
-        }
-        text.append('"');
     }
 }

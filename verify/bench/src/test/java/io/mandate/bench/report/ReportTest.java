@@ -96,7 +96,8 @@ class ReportTest {
                   "facts": {
                     "cores": "2"
                   },
-                  "metrics": [{
+                  "metrics": [
+                    {
                       "id": "cas-64-outstanding-throughput",
                       "row": "cas",
                       "work": "CAS, 64 outstanding",
@@ -108,14 +109,20 @@ class ReportTest {
                         "median": 2000.0,
                         "min": 1000.0,
                         "max": 3000.0,
-                        "samples": [1000.0, 3000.0],
-                        "voids": ["said \\"no\\"\\u000a\\\\"]
+                        "samples": [
+                          1000.0,
+                          3000.0
+                        ],
+                        "voids": [
+                          "said \\"no\\"\\n\\\\"
+                        ]
                       },
                       "mandate": {
                         "samples": [],
                         "voids": []
                       }
-                    }]
+                    }
+                  ]
                 }
                 """);
     }
