@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -86,28 +87,34 @@ class PlanComparisonTest {
         return moved;
     }
 
+    /** Also prints how long each step takes. */
     @Test
-    void plansOfLargeWorkloadsAreMadeInTime() {
+    void aLargePlanSurvivesItsTextAndMovesOnlyWhatALeavingMemberOwned() {
         System.out.println("| partitions × members | what | first call ms | median ms |");
         System.out.println("|---|---|---|---|");
         for (int[] size : new int[][] {{10_000, 100}, {16_384, 1_000}}) {
             List<String> names = TestMembers.names(size[1]);
             Members all = TestMembers.named(names);
             Members without = TestMembers.without(all, "m0");
-            time(size, "from nothing", () -> Plan.empty(size[0]).next(all));
-            Plan plan = Plan.empty(size[0]).next(all);
-            time(size, "one leaves", () -> plan.next(without));
-            time(size, "nothing changes", () -> plan.next(all));
-            time(size, "text and back", () -> Plan.parse(plan.text()));
+            Plan plan = time(size, "from nothing", () -> Plan.empty(size[0]).next(all));
+            Plan afterLeaving = time(size, "one leaves", () -> plan.next(without));
+            Plan unchanged = time(size, "nothing changes", () -> plan.next(all));
+            Plan read = time(size, "text and back", () -> Plan.parse(plan.text()));
             time(size, "standbys of one", () -> Plan.parse(plan.text()).standbyOf("m1"));
+
+            assertThat(PlanProperties.moved(plan, afterLeaving))
+                    .isPositive()
+                    .isEqualTo(plan.of("m0").size());
+            assertThat(unchanged).isEqualTo(plan);
+            assertThat(read).isEqualTo(plan);
         }
     }
 
-    private static void time(int[] size, String what, Runnable call) {
+    private static <T> T time(int[] size, String what, Supplier<T> call) {
         long[] nanos = new long[WARM_CALLS + 1];
         for (int i = 0; i < nanos.length; i++) {
             long begin = System.nanoTime();
-            call.run();
+            call.get();
             nanos[i] = System.nanoTime() - begin;
         }
         double first = nanos[0] / 1e6;
@@ -115,5 +122,6 @@ class PlanComparisonTest {
         Arrays.sort(warm);
         System.out.printf(
                 "| %,d × %d | %s | %.1f | %.1f |%n", size[0], size[1], what, first, warm[WARM_CALLS / 2] / 1e6);
+        return call.get();
     }
 }
