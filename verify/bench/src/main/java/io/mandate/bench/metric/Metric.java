@@ -9,9 +9,8 @@ import java.util.Locale;
  * @param work the load, such as {@code CAS, 64 outstanding}
  * @param quantity the measured quantity, such as {@code p99}
  * @param unit of every sample
- * @param goal for Mandate
  */
-public record Metric(Row row, String work, String quantity, String unit, Goal goal) {
+public record Metric(Row row, String work, String quantity, String unit) {
 
     /** A stable name for programs, made from the texts. */
     public String id() {

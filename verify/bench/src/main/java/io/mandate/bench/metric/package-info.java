@@ -1,4 +1,4 @@
-/** The metrics with their units and goals, and the samples of both products. */
+/** The metrics with their units, and the samples of both products. */
 @NullMarked
 package io.mandate.bench.metric;
 

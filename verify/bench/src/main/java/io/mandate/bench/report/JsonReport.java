@@ -46,13 +46,6 @@ public final class JsonReport {
         fields.put("work", metric.work());
         fields.put("quantity", metric.quantity());
         fields.put("unit", metric.unit());
-        fields.put("goal", metric.goal().text(metric.unit()));
-        fields.put(
-                "verdict",
-                metric.goal()
-                        .judge(results.summary(Product.ETCD, metric), results.summary(Product.MANDATE, metric))
-                        .name()
-                        .toLowerCase(Locale.ROOT));
         Summary.ratio(results.summary(Product.MANDATE, metric), results.summary(Product.ETCD, metric))
                 .ifPresent(ratio -> fields.put("ratio", ratio));
         for (Product product : Product.values()) {

@@ -1,6 +1,5 @@
 package io.mandate.bench.report;
 
-import io.mandate.bench.metric.Goal;
 import io.mandate.bench.metric.Metric;
 import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
@@ -13,11 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The results for people: one line for each metric, with medians, extremes, ratio and goal. */
+/** The results for people: one line for each metric, with medians, extremes and ratio. */
 public final class Table {
     private static final String VOID_MARK = "void";
     private static final List<String> HEADING =
-            List.of("work", "quantity", "unit", "etcd (min-max)", "Mandate (min-max)", "ratio", "goal", "verdict");
+            List.of("work", "quantity", "unit", "etcd (min-max)", "Mandate (min-max)", "ratio");
 
     private Table() {}
 
@@ -53,16 +52,13 @@ public final class Table {
     private static List<String> line(Results results, Metric metric) {
         Optional<Summary> etcd = results.summary(Product.ETCD, metric);
         Optional<Summary> mandate = results.summary(Product.MANDATE, metric);
-        Goal.Verdict verdict = metric.goal().judge(etcd, mandate);
         return List.of(
                 metric.work(),
                 metric.quantity(),
                 metric.unit(),
                 cell(results, Product.ETCD, metric),
                 cell(results, Product.MANDATE, metric),
-                Summary.ratio(mandate, etcd).map(Table::number).orElse(""),
-                metric.goal().text(metric.unit()),
-                verdict == Goal.Verdict.OPEN ? "" : verdict.name().toLowerCase(Locale.ROOT));
+                Summary.ratio(mandate, etcd).map(Table::number).orElse(""));
     }
 
     private static String cell(Results results, Product product, Metric metric) {

@@ -16,7 +16,7 @@ class ReportTest {
     private final Results results = new Results();
 
     @Test
-    void aLineShowsMediansExtremesRatioGoalAndVerdict() {
+    void aLineShowsMediansExtremesAndRatio() {
         addRounds(Product.ETCD, 9_000, 10_000, 11_000);
         addRounds(Product.MANDATE, 50_000, 39_000, 45_000);
 
@@ -29,9 +29,7 @@ class ReportTest {
                                 "/s",
                                 "10000 (9000-11000)",
                                 "45000 (39000-50000)",
-                                "4.50",
-                                ">= 4 x",
-                                "met"));
+                                "4.50"));
     }
 
     @Test
@@ -103,8 +101,6 @@ class ReportTest {
                       "work": "CAS, 64 outstanding",
                       "quantity": "throughput",
                       "unit": "/s",
-                      "goal": ">= 4 x",
-                      "verdict": "open",
                       "etcd": {
                         "median": 2000.0,
                         "min": 1000.0,
