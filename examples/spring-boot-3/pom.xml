@@ -31,6 +31,18 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- The classes of the application, without the Spring Boot that they were compiled with. -->
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-example-spring-boot</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-spring-boot-starter</artifactId>
@@ -55,12 +67,6 @@
   </dependencies>
 
   <build>
-    <sourceDirectory>../spring-boot/src/main/java</sourceDirectory>
-    <resources>
-      <resource>
-        <directory>../spring-boot/src/main/resources</directory>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -33,6 +33,27 @@
   <dependencies>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-spring-boot-starter-test</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-spring-integration</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
@@ -117,22 +138,16 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../spring-boot/src/test/java</source>
-                <source>../spring-boot-test/src/test/java</source>
-                <source>../spring-integration/src/test/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <dependenciesToScan>io.mandate:*:test-jar</dependenciesToScan>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <dependenciesToScan>io.mandate:*:test-jar</dependenciesToScan>
+        </configuration>
       </plugin>
     </plugins>
   </build>
