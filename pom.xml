@@ -27,6 +27,7 @@
     <module>library/election</module>
     <module>library/testkit</module>
     <module>library/election-tests</module>
+    <module>verify/fixtures</module>
     <module>server/node</module>
     <module>library/stores/etcd</module>
     <module>library/stores/aws</module>
@@ -165,7 +166,6 @@
     <jar.plugin.version>3.4.2</jar.plugin.version>
     <resources.plugin.version>3.3.1</resources.plugin.version>
     <exec.plugin.version>3.6.4</exec.plugin.version>
-    <build-helper.plugin.version>3.6.1</build-helper.plugin.version>
     <checkstyle.plugin.version>3.6.0</checkstyle.plugin.version>
     <checkstyle.version>12.3.1</checkstyle.version>
     <clean.plugin.version>3.4.1</clean.plugin.version>
@@ -182,6 +182,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-fixtures</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.mandate</groupId>
         <artifactId>mandate-verify</artifactId>
@@ -461,11 +466,6 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf.plugin.version}</version>
-        </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>build-helper-maven-plugin</artifactId>
-          <version>${build-helper.plugin.version}</version>
         </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
@@ -851,36 +851,6 @@
         <test.compilerOptions />
         <test.outputToFile>false</test.outputToFile>
       </properties>
-    </profile>
-    <!-- Servers that the tests of several modules start. -->
-    <profile>
-      <id>test-fixtures</id>
-      <activation>
-        <file>
-          <exists>${basedir}/src/testFixtures/java</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>build-helper-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>test-fixtures</id>
-                <goals>
-                  <goal>add-test-source</goal>
-                </goals>
-                <configuration>
-                  <sources>
-                    <source>src/testFixtures/java</source>
-                  </sources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- What the tests reach: a report a module, in target/site/jacoco. -->
     <profile>

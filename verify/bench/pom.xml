@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-fixtures</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-election</artifactId>
     </dependency>
     <dependency>
@@ -193,27 +197,6 @@
             <configuration>
               <includeScope>test</includeScope>
               <outputFile>${project.build.directory}/test-class-path</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The servers of stores. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>stores</id>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../../library/stores/consul/src/testFixtures/java</source>
-                <source>../../library/stores/dynamodb/src/testFixtures/java</source>
-                <source>../../library/stores/kubernetes/src/testFixtures/java</source>
-                <source>../../library/stores/zookeeper/src/testFixtures/java</source>
-              </sources>
             </configuration>
           </execution>
         </executions>

@@ -57,6 +57,10 @@
       <artifactId>mandate-testkit</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-fixtures</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
@@ -158,27 +162,6 @@
 
   <build>
     <plugins>
-      <!-- The servers of stores. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>stores</id>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../../library/stores/consul/src/testFixtures/java</source>
-                <source>../../library/stores/dynamodb/src/testFixtures/java</source>
-                <source>../../library/stores/kubernetes/src/testFixtures/java</source>
-                <source>../../library/stores/zookeeper/src/testFixtures/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>

@@ -42,6 +42,11 @@
       <artifactId>mandate-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The API server of the tests also runs on a Mandate node in place of etcd. -->
     <dependency>
       <groupId>io.mandate</groupId>

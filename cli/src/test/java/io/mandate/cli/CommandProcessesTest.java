@@ -2,10 +2,10 @@ package io.mandate.cli;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.store.etcd.EtcdStore;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -220,8 +220,7 @@ class CommandProcessesTest {
                     .map(Path::of)
                     .filter(Files::isExecutable)
                     .findFirst()
-                    .orElse(null);
-            assumeTrue(found != null, "SKIPPED: there is no " + program);
+                    .orElseThrow(() -> new AssertionError(program + " is not installed: run verify/servers/install"));
             Path script = Files.writeString(bin.resolve(program), "#!/bin/sh\nexec " + found + " \"$@\"\n");
             Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         }
@@ -337,7 +336,7 @@ class CommandProcessesTest {
 
     @Test
     void aCommandInATerminalKeepsItAndIsInterruptedByIt() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "SKIPPED: there is no script(1)");
+        ExternalTool.SCRIPT.path();
         String quoted = String.join(
                 " ",
                 ownJvm(withScript(

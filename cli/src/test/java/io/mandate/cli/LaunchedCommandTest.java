@@ -10,6 +10,7 @@ import io.mandate.cli.support.Terminal;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;
 import io.mandate.etcdapi.RangeRequest;
+import io.mandate.fixtures.ExternalTool;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -191,7 +192,7 @@ class LaunchedCommandTest {
 
     /** What a terminal gets from these commands. */
     private static String atTerminal(String commands) throws IOException, InterruptedException {
-        ShellScript.require("zsh");
+        ExternalTool.ZSH.path();
         return run(Map.of("TERM", "xterm", "COMMANDS", commands), """
                 export mandate endpoints
                 zsh -fc 'zmodload zsh/zpty; zpty shell sh -c ${(q)COMMANDS}; zpty -r shell' || true
@@ -228,7 +229,7 @@ class LaunchedCommandTest {
 
     @Test
     void topFitsTheTerminalEndsWithAKeyAndLeavesItsModesAsTheyWere() throws Exception {
-        ShellScript.require("zsh");
+        ExternalTool.ZSH.path();
         ShellScript.Outcome shown = run(Map.of("TERM", "xterm"), """
                 export TOP="stty rows 24 cols 40; stty -g >before; $mandate top $endpoints; stty -g >after"
                 zsh -fc 'zmodload zsh/zpty; zpty top sh -c ${(q)TOP}; zpty -r top frame "*CHANGES*"

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mandate.cli.support.ExitCode;
+import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -302,8 +303,8 @@ class LauncherTest {
     @Test
     void prepareInAPlaceThatCannotBeWrittenSaysSo() throws Exception {
         boolean asRoot = run("id -u").out().strip().equals("0");
-        assumeTrue(!asRoot || run("command -v setpriv").exitCode() == 0, "root can write everywhere");
-        String asAnybody = asRoot ? "setpriv --reuid 65534 --clear-groups " : "";
+        // Root can write everywhere.
+        String asAnybody = asRoot ? ExternalTool.SETPRIV.path() + " --reuid 65534 --clear-groups " : "";
         assertRefused(
                 run("chmod 755 . \nchmod 555 dist/lib\n" + asAnybody + "dist/mandate prepare"),
                 "/dist/lib cannot be written",

@@ -2,6 +2,7 @@ package io.mandate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -52,8 +53,8 @@ class ManualTest {
         "zsh, -f, autoload compinit; compinit -uD; source zsh/vendor-completions/_mandate"
     })
     void theTabKeyCompletes(String shell, String bare, String load) throws Exception {
-        ShellScript.require("zsh");
-        ShellScript.require(shell);
+        ExternalTool.ZSH.path();
+        ExternalTool.BASH.path();
         Files.writeString(
                 directory.resolve("keys"),
                 load + "\nmandate() { echo mandate \"$@\" >>lines; }\n" + String.join("\t\n", COMPLETED.keySet())
@@ -69,7 +70,7 @@ class ManualTest {
 
     @Test
     void fishOffersTheSame() throws Exception {
-        ShellScript.require("fish");
+        ExternalTool.FISH.path();
         ShellScript.Outcome offered = ShellScript.run(
                 directory,
                 Map.of("HOME", directory.toString()),
@@ -95,7 +96,7 @@ class ManualTest {
 
     @Test
     void allPagesAreWellFormedAndHaveTheTextsOfTheHelp() throws Exception {
-        ShellScript.require("mandoc");
+        ExternalTool.MANDOC.path();
         ShellScript.Outcome shown = ShellScript.run(directory, Map.of(), """
                 mandoc -T lint -W warning man/man1/*.1
                 mandoc -T ascii -O width=300 man/man1/mandate.1 man/man1/mandate-lease-grant.1

@@ -1,7 +1,5 @@
 package io.mandate.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,8 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** Runs shell scripts with only the given environment and the PATH. Scripts and their output are UTF-8. */
 final class ShellScript {
@@ -51,15 +47,5 @@ final class ShellScript {
 
     private static String text(Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-    }
-
-    /** Skips the test if a program is not on the PATH; in CI the test fails. */
-    static void require(String program) {
-        boolean found = Stream.of(System.getenv("PATH").split(":", -1))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
-        assertThat(found || !"true".equals(System.getenv("CI")))
-                .as("CI installs " + program)
-                .isTrue();
-        Assumptions.assumeTrue(found, "SKIPPED, PROVES NOTHING: no " + program + " on the PATH");
     }
 }

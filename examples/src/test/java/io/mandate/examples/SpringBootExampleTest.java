@@ -25,7 +25,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,13 +44,7 @@ class SpringBootExampleTest {
 
     @BeforeEach
     void startDatabase() throws Exception {
-        try {
-            postgres =
-                    EmbeddedPostgres.builder().setServerConfig("fsync", "off").start();
-        } catch (IOException | IllegalStateException missing) {
-            Assumptions.assumeTrue("true".equals(System.getenv("CI")), "PostgreSQL does not run here: " + missing);
-            throw missing;
-        }
+        postgres = EmbeddedPostgres.builder().setServerConfig("fsync", "off").start();
         database = postgres.getPostgresDatabase().getConnection();
     }
 

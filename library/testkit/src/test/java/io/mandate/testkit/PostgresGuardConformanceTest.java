@@ -2,39 +2,26 @@ package io.mandate.testkit;
 
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
-import java.util.Optional;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("integration")
 class PostgresGuardConformanceTest extends JdbcGuardConformance {
-    private static Optional<EmbeddedPostgres> server = Optional.empty();
+    @AutoClose
+    @SuppressWarnings("NullAway.Init") // JUnit calls start() first.
+    private static EmbeddedPostgres server;
 
     @BeforeAll
-    static void start() {
-        try {
-            server = Optional.of(
-                    EmbeddedPostgres.builder().setServerConfig("fsync", "off").start());
-        } catch (IOException | IllegalStateException failure) {
-            System.err.println("*** SKIPPED, PROVES NOTHING FOR POSTGRESQL: " + failure + " ***");
-        }
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        if (server.isPresent()) {
-            server.get().close();
-        }
+    static void start() throws IOException {
+        server = EmbeddedPostgres.builder().setServerConfig("fsync", "off").start();
     }
 
     @Override
     DataSource database() {
-        Assumptions.assumeTrue(server.isPresent());
-        return server.orElseThrow().getPostgresDatabase();
+        return server.getPostgresDatabase();
     }
 
     @Override
@@ -46,6 +33,6 @@ class PostgresGuardConformanceTest extends JdbcGuardConformance {
 
     @Override
     int port() {
-        return server.orElseThrow().getPort();
+        return server.getPort();
     }
 }

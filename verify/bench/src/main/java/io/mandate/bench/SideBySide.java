@@ -7,7 +7,7 @@ import io.mandate.bench.metric.Results;
 import io.mandate.bench.metric.Row;
 import io.mandate.bench.report.JsonReport;
 import io.mandate.bench.report.Table;
-import io.mandate.verify.process.ExternalTool;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.verify.process.ServerBinary;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -232,8 +232,11 @@ public final class SideBySide implements Callable<Integer> {
     private Map<Product, ServerBinary> binaries(boolean recorded) {
         Map<Product, ServerBinary> binaries = new EnumMap<>(Product.class);
         if (wants(Product.ETCD)) {
-            Path etcd = ExternalTool.ETCD.find().orElseThrow(() -> wrong("no etcd", ExternalTool.ETCD.howToProvide()));
-            binaries.put(Product.ETCD, ServerBinary.etcd(etcd));
+            try {
+                binaries.put(Product.ETCD, ServerBinary.etcd(ExternalTool.ETCD.path()));
+            } catch (IllegalStateException missing) {
+                throw wrong("no etcd", String.valueOf(missing.getMessage()));
+            }
         }
         if (wants(Product.MANDATE)) {
             binaries.put(Product.MANDATE, ServerBinary.mandate(jvmOptions(recorded)));

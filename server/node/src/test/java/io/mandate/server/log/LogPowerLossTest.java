@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The file system of a log is shut down as by a power failure: data that were not forced are lost. Needs root, loop
- * devices, and {@code xfs_io}; skipped otherwise.
+ * The file system of a log is shut down as by a power failure: data that were not forced are lost. Needs
+ * {@code xfs_io}. It is skipped where it may not mount a loop device.
  */
 @Tag("long")
 @Timeout(900)
@@ -37,8 +37,12 @@ class LogPowerLossTest {
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(400 << 20);
         }
-        assumeTrue(succeeds("xfs_io", "-V"), "xfs_io is not installed (package xfsprogs)");
-        assumeTrue(succeeds("mkfs." + fileSystem, "-q", image.toString()), "cannot make a file system " + fileSystem);
+        assertThat(succeeds("xfs_io", "-V"))
+                .as("xfs_io is not installed (package xfsprogs)")
+                .isTrue();
+        assertThat(succeeds("mkfs." + fileSystem, "-q", image.toString()))
+                .as("cannot make a file system " + fileSystem)
+                .isTrue();
         assumeTrue(mount(image, mounted), "cannot mount through a loop device: not root, or not allowed");
         long seed = System.nanoTime();
         System.out.println("seed " + seed);

@@ -3,11 +3,11 @@ package io.mandate.bench.elections;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.mandate.bench.harness.LiveHeap;
-import io.mandate.store.consul.ConsulCluster;
-import io.mandate.store.dynamodb.Dynalite;
-import io.mandate.store.kubernetes.KubeApiServer;
-import io.mandate.store.zookeeper.Ensemble;
-import io.mandate.verify.process.ExternalTool;
+import io.mandate.fixtures.ConsulCluster;
+import io.mandate.fixtures.Dynalite;
+import io.mandate.fixtures.Ensemble;
+import io.mandate.fixtures.ExternalTool;
+import io.mandate.fixtures.KubeApiServer;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -68,7 +68,7 @@ enum ServedStore {
     },
     DYNAMODB("DynamoDB (emulated)") {
         @Override
-        Running start(Path directory) {
+        Running start(Path directory) throws Exception {
             Dynalite server = Dynalite.start();
             return new Running(server.storeAddress("mandate"), AwsRequests::count, server::close);
         }
@@ -76,11 +76,7 @@ enum ServedStore {
     ETCD("etcd") {
         @Override
         Running start(Path directory) {
-            return cluster(
-                    ServerBinary.etcd(ExternalTool.ETCD
-                            .find()
-                            .orElseThrow(() -> new IllegalStateException(ExternalTool.ETCD.howToProvide()))),
-                    directory);
+            return cluster(ServerBinary.etcd(ExternalTool.ETCD.path()), directory);
         }
     },
     MANDATE("Mandate") {

@@ -2,8 +2,7 @@ package io.mandate.verify.clients;
 
 import static io.mandate.testkit.Eventually.eventually;
 
-import io.mandate.verify.process.ExternalTool;
-import io.mandate.verify.process.RequiredTool;
+import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ final class Browser implements AutoCloseable {
 
     Browser() {
         ChromeOptions options = new ChromeOptions()
-                .setBinary(RequiredTool.orSkip(ExternalTool.CHROMIUM).toFile())
+                .setBinary(ExternalTool.CHROMIUM.path().toFile())
                 .addArguments(
                         "--headless",
                         "--hide-scrollbars",
@@ -46,8 +45,7 @@ final class Browser implements AutoCloseable {
         }
         driver = new ChromeDriver(
                 new ChromeDriverService.Builder()
-                        .usingDriverExecutable(
-                                RequiredTool.orSkip(ExternalTool.CHROMEDRIVER).toFile())
+                        .usingDriverExecutable(ExternalTool.CHROMEDRIVER.path().toFile())
                         .build(),
                 options);
         driver.executeCdpCommand(

@@ -9,14 +9,13 @@ import io.mandate.election.partition.Partition;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.server.FreePorts;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
 import io.mandate.testkit.StoreProcess;
 import io.mandate.verify.process.ClusterNode;
-import io.mandate.verify.process.ExternalTool;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.RequiredTool;
 import io.mandate.verify.process.TestedServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -202,7 +201,7 @@ class ConsoleTest {
             ClusterNode node = cluster.node(0);
             node.launch("--listen-client-urls=" + node.clientUrl() + "," + secure);
             node.awaitReady(ProcessCluster.READY_TIMEOUT);
-            addUsersAndALease(new Etcdctl(RequiredTool.orSkip(ExternalTool.ETCDCTL_3_5), cluster));
+            addUsersAndALease(new Etcdctl(ExternalTool.ETCDCTL_3_5.path(), cluster));
             browser.driver.get(secure + "/console#section=leases");
 
             logIn("reader", "wrong");

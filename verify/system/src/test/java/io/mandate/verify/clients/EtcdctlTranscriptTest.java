@@ -2,10 +2,9 @@ package io.mandate.verify.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.verify.process.ExternalTool;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.verify.process.NodeClient;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.RequiredTool;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.TestedServer;
 import java.io.IOException;
@@ -35,8 +34,8 @@ class EtcdctlTranscriptTest {
     @ParameterizedTest
     @EnumSource(names = {"ETCDCTL_3_5", "ETCDCTL_3_4"})
     void mandatesTranscriptEqualsEtcds(ExternalTool tool) {
-        Path etcdctl = RequiredTool.orSkip(tool);
-        ServerBinary etcdServer = TestedServer.etcdOrSkip();
+        Path etcdctl = tool.path();
+        ServerBinary etcdServer = TestedServer.etcd();
         // Concurrently, because a command waits for its answer most of the time.
         CompletableFuture<Transcript> mandate =
                 CompletableFuture.supplyAsync(() -> play(tool, etcdctl, TestedServer.mandate(), "mandate"));
@@ -52,9 +51,9 @@ class EtcdctlTranscriptTest {
     @EnumSource(names = {"ETCDCTL_3_5", "ETCDCTL_3_4"})
     @Tag("long")
     void transcriptsOfTwoEtcdClustersAreEqual(ExternalTool tool) {
-        Path etcdctl = RequiredTool.orSkip(tool);
-        Transcript one = play(tool, etcdctl, TestedServer.etcdOrSkip(), "etcd");
-        Transcript other = play(tool, etcdctl, TestedServer.etcdOrSkip(), "etcd-again");
+        Path etcdctl = tool.path();
+        Transcript one = play(tool, etcdctl, TestedServer.etcd(), "etcd");
+        Transcript other = play(tool, etcdctl, TestedServer.etcd(), "etcd-again");
         assertThat(one.differencesTo(other)).isEmpty();
     }
 
@@ -62,14 +61,14 @@ class EtcdctlTranscriptTest {
     @Test
     @Tag("long")
     void oneWriteMoreBeforehandIsConvicted() {
-        Path etcdctl = RequiredTool.orSkip(ExternalTool.ETCDCTL_3_5);
+        Path etcdctl = ExternalTool.ETCDCTL_3_5.path();
         Transcript plain;
         try (ProcessCluster cluster =
-                ProcessCluster.of(TestedServer.etcdOrSkip(), 3, directory).start()) {
+                ProcessCluster.of(TestedServer.etcd(), 3, directory).start()) {
             plain = EtcdctlScript.play(etcdctl, cluster);
         }
         try (ProcessCluster cluster =
-                ProcessCluster.of(TestedServer.etcdOrSkip(), 3, directory).start()) {
+                ProcessCluster.of(TestedServer.etcd(), 3, directory).start()) {
             NodeClient.put(cluster.node(0), "zz", "planted");
             List<String> differences = plain.differencesTo(EtcdctlScript.play(etcdctl, cluster));
             assertThat(differences).anyMatch(difference -> difference.contains("\"revision\":3"));

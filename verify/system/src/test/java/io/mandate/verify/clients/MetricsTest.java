@@ -89,7 +89,7 @@ class MetricsTest {
 
     @Test
     void everyMetricOfEtcdIsServedOrStandsWithItsReason() throws Exception {
-        Map<String, String> etcd = typesOf(TestedServer.etcdOrSkip());
+        Map<String, String> etcd = typesOf(TestedServer.etcd());
         Map<String, String> mandate = typesOf(TestedServer.mandate());
         List<String> excused = excused();
         assertThat(etcd).as("etcd's own").hasSizeGreaterThan(80);

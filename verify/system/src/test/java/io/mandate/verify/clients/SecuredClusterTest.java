@@ -9,16 +9,15 @@ import io.etcd.jetcd.Client;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.TermEnd;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.server.tls.CertifiedKey;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdSecurity;
 import io.mandate.store.etcd.EtcdStore;
 import io.mandate.verify.process.ClusterCertificates;
 import io.mandate.verify.process.ClusterNode;
-import io.mandate.verify.process.ExternalTool;
 import io.mandate.verify.process.NodeClient;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.RequiredTool;
 import io.mandate.verify.process.TestedServer;
 import java.io.IOException;
 import java.net.URI;
@@ -55,7 +54,7 @@ class SecuredClusterTest {
 
     @BeforeAll
     static void start() throws IOException {
-        Path program = RequiredTool.orSkip(ExternalTool.ETCDCTL_3_5);
+        Path program = ExternalTool.ETCDCTL_3_5.path();
         cluster = ProcessCluster.of(
                         TestedServer.mandate().withMutualTls(),
                         3,
@@ -94,7 +93,7 @@ class SecuredClusterTest {
     private static String curl(int node, String certificate, String path, String body, String header)
             throws IOException {
         Process curl = new ProcessBuilder(
-                        "curl",
+                        ExternalTool.CURL.path().toString(),
                         "-sS",
                         "--noproxy",
                         "*",

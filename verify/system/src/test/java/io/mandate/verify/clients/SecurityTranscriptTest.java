@@ -3,11 +3,10 @@ package io.mandate.verify.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.etcdapi.ResponseHeader;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.server.tls.CertifiedKey;
 import io.mandate.verify.process.ClusterCertificates;
-import io.mandate.verify.process.ExternalTool;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.RequiredTool;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.TestedServer;
 import java.io.IOException;
@@ -117,8 +116,8 @@ class SecurityTranscriptTest {
 
     @Test
     void mandatesTranscriptEqualsEtcds() throws IOException {
-        Path etcdctl = RequiredTool.orSkip(ExternalTool.ETCDCTL_3_5);
-        Transcript etcd = play(etcdctl, TestedServer.etcdOrSkip());
+        Path etcdctl = ExternalTool.ETCDCTL_3_5.path();
+        Transcript etcd = play(etcdctl, TestedServer.etcd());
         assertThat(etcd.differencesTo(play(etcdctl, TestedServer.mandate()))).isEmpty();
         assertThat(etcd.succeeded()).isGreaterThan(etcd.steps().size() / 2);
     }

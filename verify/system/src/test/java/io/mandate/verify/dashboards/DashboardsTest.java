@@ -9,6 +9,7 @@ import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.partition.Partition;
 import io.mandate.election.partition.PartitionedWorkload;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
@@ -37,7 +38,7 @@ class DashboardsTest {
 
     @BeforeAll
     static void requirePrometheus() {
-        Prometheus.binary();
+        ExternalTool.PROMETHEUS.path();
     }
 
     /** Two nodes are the fewest that have peers. */

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
-import io.mandate.verify.process.ExternalTool;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.verify.process.LoopbackPorts;
-import io.mandate.verify.process.RequiredTool;
 import io.mandate.verify.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -45,14 +44,6 @@ final class Prometheus implements AutoCloseable {
                 directory.resolve("log"));
     }
 
-    /** The program. Without it the test is skipped, and fails in CI. */
-    static Path binary() {
-        assertThat(ExternalTool.PROMETHEUS.find().isPresent() || !"true".equals(System.getenv("CI")))
-                .as(ExternalTool.PROMETHEUS.howToProvide())
-                .isTrue();
-        return RequiredTool.orSkip(ExternalTool.PROMETHEUS);
-    }
-
     /** Starts it for targets of the form host:port. It needs some seconds until its first scrape. */
     static Prometheus scraping(List<String> targets, Path parent) throws IOException {
         Path directory = Files.createTempDirectory(parent, "prometheus");
@@ -63,7 +54,7 @@ final class Prometheus implements AutoCloseable {
                     static_configs:
                       - targets: %s
                 """.formatted(JOB, new Gson().toJson(targets)));
-        return new Prometheus(binary(), directory, targets);
+        return new Prometheus(ExternalTool.PROMETHEUS.path(), directory, targets);
     }
 
     /** The names of all samples on the targets' own pages. */

@@ -40,7 +40,7 @@ class EtcdDifferentialTest {
     @ValueSource(longs = {1})
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void mandateAnswersAsEtcdDoes(long seed) throws Exception {
-        RunReport report = play(TestedServer.etcdOrSkip(), seed, 2_000, UnaryOperator.identity());
+        RunReport report = play(TestedServer.etcd(), seed, 2_000, UnaryOperator.identity());
         assertThat(report.differences()).as("%s", report).isEmpty();
         assertThat(report.passed()).as("%s", report).isTrue();
     }
@@ -51,7 +51,7 @@ class EtcdDifferentialTest {
     void mandateAnswersAsEtcdDoesForLong() throws Exception {
         long seed = Long.getLong("differential.seed", System.nanoTime());
         int requests = Integer.getInteger("differential.requests", 200_000);
-        RunReport report = play(TestedServer.etcdOrSkip(), seed, requests, UnaryOperator.identity());
+        RunReport report = play(TestedServer.etcd(), seed, requests, UnaryOperator.identity());
         System.out.println(report);
         assertThat(report.differences()).as("%s", report).isEmpty();
         assertThat(report.passed()).as("%s", report).isTrue();

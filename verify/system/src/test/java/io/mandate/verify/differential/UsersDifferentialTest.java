@@ -54,7 +54,7 @@ class UsersDifferentialTest {
     private void compare(boolean overJson, long seed, int requests) throws Exception {
         List<String> differences = new ArrayList<>();
         Map<String, Integer> outcomes = new TreeMap<>();
-        try (ProcessCluster etcd = start(TestedServer.etcdOrSkip());
+        try (ProcessCluster etcd = start(TestedServer.etcd());
                 ProcessCluster mandate = start(TestedServer.mandate())) {
             UsersClient left = new UsersClient(etcd.node(0), overJson);
             UsersClient right = new UsersClient(mandate.node(0), overJson);

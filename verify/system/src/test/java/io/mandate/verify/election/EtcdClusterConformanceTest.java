@@ -23,7 +23,7 @@ class EtcdClusterConformanceTest extends StoreConformance {
 
     @BeforeAll
     static void start() {
-        cluster = ProcessCluster.of(TestedServer.etcdOrSkip(), 3, directory).start();
+        cluster = ProcessCluster.of(TestedServer.etcd(), 3, directory).start();
     }
 
     @AfterAll

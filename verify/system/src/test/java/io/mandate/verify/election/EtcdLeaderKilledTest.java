@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 class EtcdLeaderKilledTest extends MandateLeaderKilledTest {
     @Override
     ServerBinary server() {
-        return TestedServer.etcdOrSkip();
+        return TestedServer.etcd();
     }
 
     @Override

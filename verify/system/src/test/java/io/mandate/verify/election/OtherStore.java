@@ -1,9 +1,9 @@
 package io.mandate.verify.election;
 
-import io.mandate.store.consul.ConsulCluster;
-import io.mandate.store.dynamodb.Dynalite;
-import io.mandate.store.kubernetes.KubeApiServer;
-import io.mandate.store.zookeeper.Ensemble;
+import io.mandate.fixtures.ConsulCluster;
+import io.mandate.fixtures.Dynalite;
+import io.mandate.fixtures.Ensemble;
+import io.mandate.fixtures.KubeApiServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.Closeable;
 import java.io.IOException;
@@ -43,7 +43,7 @@ enum OtherStore {
     },
     DYNAMODB(Resource.FILE) {
         @Override
-        Running start() {
+        Running start() throws Exception {
             Dynalite server = Dynalite.start();
             return new Running(server.storeAddress("mandate"), server::close);
         }

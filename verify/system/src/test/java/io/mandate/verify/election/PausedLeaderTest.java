@@ -10,10 +10,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,28 +29,20 @@ class PausedLeaderTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static ProcessCluster cluster;
-    private static Optional<EmbeddedPostgres> postgres = Optional.empty();
+
+    @AutoClose
+    private static EmbeddedPostgres postgres;
+
+    @AutoClose
     private static ObjectServer objects;
 
     @BeforeAll
     static void start() throws IOException {
         cluster = ProcessCluster.of(TestedServer.mandate(), 3, directory).start();
         objects = new ObjectServer();
-        try {
-            postgres = Optional.of(EmbeddedPostgres.builder().start());
-        } catch (IOException | IllegalStateException failure) {
-            System.err.println("*** SKIPPED, PROVES NOTHING FOR DATABASES: no PostgreSQL: " + failure + " ***");
-        }
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        cluster.close();
-        objects.close();
-        if (postgres.isPresent()) {
-            postgres.get().close();
-        }
+        postgres = EmbeddedPostgres.builder().start();
     }
 
     private static String place(Resource resource, String name) throws SQLException {
@@ -65,16 +55,14 @@ class PausedLeaderTest {
     }
 
     private static String database() throws SQLException {
-        Assumptions.assumeTrue(postgres.isPresent());
-        EmbeddedPostgres server = postgres.orElseThrow();
-        try (Connection connection = server.getPostgresDatabase().getConnection();
+        try (Connection connection = postgres.getPostgresDatabase().getConnection();
                 Statement statement = connection.createStatement()) {
             // Tokens of another store may be smaller.
             statement.execute("DROP TABLE IF EXISTS ledger, mandate_fence, mandate_operation");
             statement.execute(PlainDatabaseLedger.TABLE);
             statement.execute(PlainDatabaseLedger.ROW);
         }
-        return server.getJdbcUrl("postgres", "postgres");
+        return postgres.getJdbcUrl("postgres", "postgres");
     }
 
     private static String mandate() {

@@ -22,7 +22,7 @@ class ShedLockTest extends ShedLockConformance {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        etcd = ProcessCluster.of(TestedServer.etcdOrSkip(), 1, directory).start();
+        etcd = ProcessCluster.of(TestedServer.etcd(), 1, directory).start();
     }
 
     @Override

@@ -194,8 +194,8 @@ class DisasterTest {
 
     @Test
     void aKeyspaceThatIsBeingWrittenMovesFromEtcdAndBack() throws Exception {
-        try (ProcessCluster etcd = ProcessCluster.of(TestedServer.etcdOrSkip(), 1, directory)
-                        .start();
+        try (ProcessCluster etcd =
+                        ProcessCluster.of(TestedServer.etcd(), 1, directory).start();
                 ProcessCluster mandate =
                         ProcessCluster.of(TestedServer.mandate(), 1, directory).start()) {
             ClusterNode source = etcd.node(0);

@@ -78,7 +78,7 @@ class ProcessClusterTest {
 
     @Test
     void failedStartNamesTheReasonAndLeavesNothingBehind() {
-        ProcessCluster cluster = ProcessCluster.of(TestedServer.etcdOrSkip(), 1, directory, "--no-such-flag");
+        ProcessCluster cluster = ProcessCluster.of(TestedServer.etcd(), 1, directory, "--no-such-flag");
         assertThatIllegalStateException().isThrownBy(cluster::start).withMessageContaining("no-such-flag");
         assertThat(cluster.node(0).isRunning()).isFalse();
         assertThat(directory).isEmptyDirectory();
@@ -112,7 +112,7 @@ class ProcessClusterTest {
 
     @Test
     void flagOfOneStartReplacesTheClusters() {
-        try (ProcessCluster cluster = ProcessCluster.of(TestedServer.etcdOrSkip(), 1, directory, "--max-txn-ops", "5")
+        try (ProcessCluster cluster = ProcessCluster.of(TestedServer.etcd(), 1, directory, "--max-txn-ops", "5")
                 .start()) {
             cluster.node(0).kill9();
             cluster.restart(0, "--max-txn-ops=7");
@@ -145,6 +145,6 @@ class ProcessClusterTest {
     }
 
     private ProcessCluster etcd(int nodes) {
-        return ProcessCluster.of(TestedServer.etcdOrSkip(), nodes, directory);
+        return ProcessCluster.of(TestedServer.etcd(), nodes, directory);
     }
 }

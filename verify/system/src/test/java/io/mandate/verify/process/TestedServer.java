@@ -1,12 +1,14 @@
 package io.mandate.verify.process;
 
+import io.mandate.fixtures.ExternalTool;
+
 /** The servers under test. Most tests run against etcd too, which shows that they require nothing else. */
 public final class TestedServer {
     private TestedServer() {}
 
-    /** etcd's binary; without one, the test is skipped with a conspicuous line. */
-    public static ServerBinary etcdOrSkip() {
-        return ServerBinary.etcd(RequiredTool.orSkip(ExternalTool.ETCD));
+    /** etcd's binary, which only tests tagged {@code servers} or {@code long} may ask for. */
+    public static ServerBinary etcd() {
+        return ServerBinary.etcd(ExternalTool.ETCD.path());
     }
 
     /** Mandate's server, from the classes that were just compiled. */
@@ -15,6 +17,6 @@ public final class TestedServer {
     }
 
     public static ServerBinary of(ServerKind kind) {
-        return kind == ServerKind.ETCD ? etcdOrSkip() : mandate();
+        return kind == ServerKind.ETCD ? etcd() : mandate();
     }
 }

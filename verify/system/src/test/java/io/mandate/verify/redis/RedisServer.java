@@ -2,6 +2,7 @@ package io.mandate.verify.redis;
 
 import static io.mandate.testkit.Eventually.eventually;
 
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.verify.process.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,16 +10,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 
-/**
- * A redis-server on a free port. {@code REDIS_HOME} names the directory where Debian's packages are unpacked; without
- * it the server must be installed.
- */
+/** A redis-server on a free port. */
 final class RedisServer implements AutoCloseable {
-    private static final String REMEDY = "install redis-server, or name the directory where redis-server, redis-tools,"
-            + " liblzf1 and libjemalloc2 are unpacked in REDIS_HOME";
-
     final int port;
     private final ServerProcess process;
 
@@ -26,11 +20,11 @@ final class RedisServer implements AutoCloseable {
         try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        String home = System.getenv().getOrDefault("REDIS_HOME", "");
+        Path home = ExternalTool.REDIS.path();
         List<String> command = List.of(
                 "env",
-                "LD_LIBRARY_PATH=" + home + "/usr/lib/x86_64-linux-gnu",
-                home + "/usr/bin/redis-server",
+                "LD_LIBRARY_PATH=" + home.resolve("usr/lib/x86_64-linux-gnu"),
+                home.resolve("usr/bin/redis-server").toString(),
                 "--bind",
                 "127.0.0.1",
                 "--port",
@@ -48,17 +42,12 @@ final class RedisServer implements AutoCloseable {
         process = ServerProcess.start("redis-server", command, directory, directory.resolve(port + ".log"));
     }
 
-    /** Starts a server. Without the program the test is skipped, but fails in CI. */
+    /** Starts a server, and waits until it is ready. */
     static RedisServer start(Path directory) throws IOException {
         RedisServer server = new RedisServer(directory);
         eventually("redis-server is ready", () -> !server.process.isAlive() || server.isReady());
         if (!server.process.isAlive()) {
-            String message = "SKIPPED, PROVES NOTHING: no redis-server: " + REMEDY + server.process.logTail();
-            if ("true".equals(System.getenv("CI"))) {
-                throw new IllegalStateException(message);
-            }
-            System.err.println("*** " + message + " ***");
-            Assumptions.abort(message);
+            throw new IllegalStateException("redis-server has ended: " + server.process.logTail());
         }
         return server;
     }

@@ -1,7 +1,6 @@
 package io.mandate.election.guard.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mandate.election.guard.FixedTerm;
 import java.nio.file.Files;
@@ -147,7 +146,9 @@ class FileWriterProcessesTest {
 
     @Test
     void aVersionIsForcedBeforeItIsNamedAndItsNameBeforeItIsAcknowledged() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/strace")), "needs strace");
+        assertThat(Path.of("/usr/bin/strace"))
+                .as("strace is not installed: run verify/servers/install")
+                .isExecutable();
         Path trace = directory.resolve("trace");
         List<String> strace = List.of(
                 "/usr/bin/strace",

@@ -2,15 +2,14 @@ package io.mandate.election.guard.jdbc;
 
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.Assumptions;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** What the guard is tested on. */
@@ -27,8 +26,7 @@ enum Database {
     POSTGRESQL("SELECT COUNT(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'") {
         @Override
         DataSource empty() throws SQLException {
-            Assumptions.assumeTrue(Server.RUNNING.isPresent(), "POSTGRESQL COULD NOT BE STARTED");
-            EmbeddedPostgres server = Server.RUNNING.orElseThrow();
+            EmbeddedPostgres server = Server.RUNNING;
             String schema = "guard" + NUMBERS.incrementAndGet();
             execute(server.getPostgresDatabase(), "CREATE SCHEMA " + schema);
             PGSimpleDataSource dataSource = (PGSimpleDataSource) server.getPostgresDatabase();
@@ -45,7 +43,7 @@ enum Database {
         this.blockedSessions = blockedSessions;
     }
 
-    /** A database with nothing in it. The test is skipped if there is none to be had. */
+    /** A database with nothing in it. */
     abstract DataSource empty() throws SQLException;
 
     /** Returns when a transaction waits for another one. */
@@ -89,18 +87,17 @@ enum Database {
      * PostgreSQL refuses to be root.
      */
     private static final class Server {
-        static final Optional<EmbeddedPostgres> RUNNING = start();
+        static final EmbeddedPostgres RUNNING = start();
 
-        private static Optional<EmbeddedPostgres> start() {
+        private static EmbeddedPostgres start() {
             try {
                 // Nothing here tests what survives a power failure.
-                return Optional.of(EmbeddedPostgres.builder()
+                return EmbeddedPostgres.builder()
                         .setServerConfig("fsync", "off")
                         .setServerConfig("max_connections", "60")
-                        .start());
-            } catch (IOException | IllegalStateException failure) {
-                System.err.println("POSTGRESQL COULD NOT BE STARTED, THE GUARD IS TESTED ON H2 ONLY: " + failure);
-                return Optional.empty();
+                        .start();
+            } catch (IOException failed) {
+                throw new UncheckedIOException("PostgreSQL did not start", failed);
             }
         }
     }

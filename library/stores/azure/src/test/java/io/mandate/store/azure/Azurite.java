@@ -2,6 +2,7 @@ package io.mandate.store.azure;
 
 import static io.mandate.testkit.Eventually.eventually;
 
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,10 +21,8 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -52,7 +51,7 @@ final class Azurite implements BeforeAllCallback, AfterAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) throws Exception {
         port = StoreProcess.freePort();
-        String program = program();
+        String program = ExternalTool.AZURITE.path().toString();
         process = StoreProcess.start(directory -> List.of(
                 program,
                 "--blobHost",
@@ -77,28 +76,6 @@ final class Azurite implements BeforeAllCallback, AfterAllCallback {
         if (process != null) { // else there is no Azurite, and the tests were skipped
             process.close();
         }
-    }
-
-    /** Skips the test if there is no Azurite, or fails it in CI. */
-    private static String program() {
-        String named = System.getenv("AZURITE_BIN");
-        return Stream.concat(
-                        Stream.ofNullable(named).map(Path::of),
-                        Stream.of(System.getenv("PATH").split(":"))
-                                .map(directory -> Path.of(directory, "azurite-blob")))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst()
-                .orElseGet(() -> {
-                    String message = "SKIPPED, PROVES NOTHING FOR AZURE: there is no program azurite-blob on the PATH;"
-                            + " run 'npm install azurite@3.37.0', and name node_modules/.bin/azurite-blob in"
-                            + " AZURITE_BIN";
-                    if ("true".equals(System.getenv("CI"))) {
-                        throw new AssertionError(message);
-                    }
-                    System.err.println("*** " + message + " ***");
-                    return Assumptions.abort(message);
-                });
     }
 
     private void createContainer() {
@@ -177,7 +154,8 @@ final class Azurite implements BeforeAllCallback, AfterAllCallback {
 
     /** The emulator and its version. It does not tell, but its package does: PACKAGE/dist/src/blob/main.js. */
     String product() throws IOException {
-        Path description = Path.of(program())
+        Path description = ExternalTool.AZURITE
+                .path()
                 .toRealPath()
                 .resolve("../../../../package.json")
                 .normalize();

@@ -1,6 +1,7 @@
 package io.mandate.store.consul;
 
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.ConsulCluster;
 import io.mandate.testkit.StoreConformance;
 import java.io.IOException;
 import java.time.Duration;

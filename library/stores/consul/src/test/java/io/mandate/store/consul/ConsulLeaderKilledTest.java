@@ -1,6 +1,7 @@
 package io.mandate.store.consul;
 
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.ConsulCluster;
 import io.mandate.testkit.ElectionFailoverConformance;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;

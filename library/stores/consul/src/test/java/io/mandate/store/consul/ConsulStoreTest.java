@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import io.mandate.fixtures.ConsulCluster;
 import io.mandate.testkit.Answers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

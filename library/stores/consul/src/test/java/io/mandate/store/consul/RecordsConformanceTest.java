@@ -1,6 +1,7 @@
 package io.mandate.store.consul;
 
 import io.mandate.election.store.records.CasStore;
+import io.mandate.fixtures.ConsulCluster;
 import io.mandate.testkit.CasStoreConformance;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,7 @@
 package io.mandate.store.consul;
 
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.ConsulCluster;
 import io.mandate.shedlock.conformance.ShedLockConformance;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

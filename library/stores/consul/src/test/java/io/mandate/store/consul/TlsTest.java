@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import io.mandate.fixtures.ConsulCluster;
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.testkit.Answers;
 import io.mandate.testkit.StoreProcess;
 import java.io.InputStream;
@@ -50,7 +52,7 @@ class TlsTest {
 
     private static void consul(String... arguments) throws Exception {
         String[] command = new String[arguments.length + 1];
-        command[0] = ConsulCluster.program();
+        command[0] = ExternalTool.CONSUL.path().toString();
         System.arraycopy(arguments, 0, command, 1, arguments.length);
         assertThat(new ProcessBuilder(command)
                         .directory(directory.toFile())

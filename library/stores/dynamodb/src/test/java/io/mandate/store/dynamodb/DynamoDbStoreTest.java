@@ -9,6 +9,7 @@ import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
 import io.mandate.election.store.records.CasStore;
+import io.mandate.fixtures.Dynalite;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
@@ -28,7 +28,6 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 
 @Tag("integration")
-@EnabledIf("io.mandate.store.dynamodb.Dynalite#isInstalled")
 class DynamoDbStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -36,11 +35,12 @@ class DynamoDbStoreTest {
     private static final Dynalite SERVER = Dynalite.start();
 
     @AutoClose
-    private static final DynamoDbAsyncClient APPLICATION = Dynalite.client(SERVER.address());
+    private static final DynamoDbAsyncClient APPLICATION = Clients.ofApplication(SERVER.address());
 
     @Test
     void aMissingTableIsNamedWithTheCommandThatCreatesIt() {
-        try (CasStore store = SERVER.connect(DynamoDbOptions.of("missing").withTimeout(PATIENCE))) {
+        try (CasStore store =
+                Clients.records(SERVER, DynamoDbOptions.of("missing").withTimeout(PATIENCE))) {
             assertThat(failure(store.read("keys/1")))
                     .isEqualTo(
                             "there is no DynamoDB table missing in the region eu-central-1 of this account: create it"
@@ -91,7 +91,8 @@ class DynamoDbStoreTest {
                         .tableStatusAsString()
                         .equals("ACTIVE"));
 
-        try (CasStore store = SERVER.connect(DynamoDbOptions.of("foreign").withTimeout(PATIENCE))) {
+        try (CasStore store =
+                Clients.records(SERVER, DynamoDbOptions.of("foreign").withTimeout(PATIENCE))) {
             assertThat(failure(store.read("keys/1")))
                     .isEqualTo(
                             "DynamoDB table foreign has another key than the string name: give Mandate a table of its"
@@ -101,12 +102,12 @@ class DynamoDbStoreTest {
 
     @Test
     void anItemOfSomebodyElseIsNeitherReadNorReplaced() {
-        DynamoDbOptions options = SERVER.table("shared");
+        DynamoDbOptions options = Clients.table(SERVER, "shared");
         Map<String, AttributeValue> item =
                 Map.of("name", AttributeValue.fromS("keys/1"), "price", AttributeValue.fromN("3"));
         APPLICATION.putItem(request -> request.tableName("shared").item(item)).join();
 
-        try (CasStore store = SERVER.connect(options)) {
+        try (CasStore store = Clients.records(SERVER, options)) {
             assertThat(failure(store.read("keys/1")))
                     .isEqualTo("item keys/1 of DynamoDB table shared was not written by Mandate: give it a table of its"
                             + " own");
@@ -125,7 +126,7 @@ class DynamoDbStoreTest {
     @Test
     void anElectionOutlivesARestartOfTheServer() throws Exception {
         try (Dynalite server = Dynalite.start()) {
-            server.table("mandate");
+            Clients.table(server, "mandate");
             server.stop();
             String address = "dynamodb:mandate?region=eu-central-1&endpoint=" + Dynalite.url(server.address());
             try (LeaseStore store = Stores.open(address);
@@ -146,7 +147,7 @@ class DynamoDbStoreTest {
 
     @Test
     void theClientOfTheApplicationStaysOpen() {
-        DynamoDbOptions options = SERVER.table("application");
+        DynamoDbOptions options = Clients.table(SERVER, "application");
         DynamoDbStore.on(APPLICATION, options).close();
 
         assertThat(APPLICATION.listTables().join().tableNames()).contains("application");
@@ -154,8 +155,8 @@ class DynamoDbStoreTest {
 
     @Test
     void aClosedStoreLeavesNoThread() {
-        DynamoDbOptions options = SERVER.table("threads");
-        CasStore store = SERVER.connect(options);
+        DynamoDbOptions options = Clients.table(SERVER, "threads");
+        CasStore store = Clients.records(SERVER, options);
         store.read("keys/1").toCompletableFuture().join();
         assertThat(threads()).isNotEmpty();
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
+import io.mandate.fixtures.Dynalite;
 import io.mandate.store.aws.AwsClient;
 import io.mandate.store.aws.AwsFailures;
 import io.mandate.store.aws.AwsLocation;
@@ -120,7 +121,7 @@ class FailuresTest {
         AtomicLong nanos = new AtomicLong();
         try (ScriptedServer server =
                         new ScriptedServer().describe(", \"Replicas\": [{\"RegionName\": \"us-east-1\"}]");
-                DynamoDbAsyncClient client = Dynalite.client(server.address());
+                DynamoDbAsyncClient client = Clients.ofApplication(server.address());
                 AwsRequests<DynamoDbAsyncClient> requests = new AwsRequests<>(
                         "test",
                         AwsClient.of(client),

@@ -1,6 +1,7 @@
 package io.mandate.store.dynamodb;
 
 import io.mandate.election.store.records.CasStore;
+import io.mandate.fixtures.Dynalite;
 import io.mandate.store.aws.AwsClient;
 import io.mandate.store.aws.AwsLocation;
 import io.mandate.testkit.CasStoreConformance;
@@ -13,16 +14,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIf;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 
 @Tag("integration")
-@EnabledIf("io.mandate.store.dynamodb.Dynalite#isInstalled")
 class RecordsConformanceTest extends CasStoreConformance {
     @AutoClose
     private static final Dynalite SERVER = Dynalite.start();
 
-    private static final DynamoDbOptions OPTIONS = SERVER.table("records");
+    private static final DynamoDbOptions OPTIONS = Clients.table(SERVER, "records");
 
     /** Clients of an application, which repeat what they can. */
     private static final List<DynamoDbAsyncClient> CLIENTS = new ArrayList<>();
@@ -30,7 +29,7 @@ class RecordsConformanceTest extends CasStoreConformance {
     /** One client for all connections. */
     @BeforeAll
     static void openClient() {
-        CLIENTS.add(Dynalite.client(SERVER.address()));
+        CLIENTS.add(Clients.ofApplication(SERVER.address()));
     }
 
     @Override
@@ -45,7 +44,7 @@ class RecordsConformanceTest extends CasStoreConformance {
 
     @Override
     protected CasStore connect(InetSocketAddress address) {
-        DynamoDbAsyncClient client = Dynalite.client(address);
+        DynamoDbAsyncClient client = Clients.ofApplication(address);
         CLIENTS.add(client);
         return new DynamoDbRecords(AwsClient.of(client), OPTIONS);
     }

@@ -3,6 +3,7 @@ package io.mandate.store.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -15,9 +16,6 @@ import org.junit.jupiter.api.Test;
 class GaleraTest {
     private static final JdbcOptions OPTIONS =
             JdbcOptions.DEFAULT.replication(Replication.SYNCHRONOUS).timeout(Duration.ofSeconds(30));
-
-    private static final String REMEDY =
-            "install mariadb-server, galera-4 and rsync, or name the directory where they are unpacked in MARIADB_HOME";
 
     private static String[] node(Unpacked files, int port, String cluster) throws IOException {
         return new String[] {
@@ -37,15 +35,13 @@ class GaleraTest {
 
     @Test
     void aNodeThatLagsGivesNoStaleReadAndItsSessionIsLeftAsItWas() throws Exception {
-        Unpacked one = new Unpacked("MARIADB_HOME");
-        Unpacked other = new Unpacked("MARIADB_HOME");
+        Unpacked one = new Unpacked(ExternalTool.MARIADB);
+        Unpacked other = new Unpacked(ExternalTool.MARIADB);
         int port = Unpacked.freePort();
         try {
-            String first =
-                    new Server("Galera", REMEDY, () -> MySqlProcess.startMariaDb(one, node(one, port, ""))).url();
+            String first = new Server("Galera", () -> MySqlProcess.startMariaDb(one, node(one, port, ""))).url();
             String[] joining = node(other, Unpacked.freePort(), "127.0.0.1:" + port);
-            assertNoStaleRead(
-                    first, new Server("Galera", REMEDY, () -> MySqlProcess.joinMariaDb(other, joining)).url());
+            assertNoStaleRead(first, new Server("Galera", () -> MySqlProcess.joinMariaDb(other, joining)).url());
         } finally {
             one.kill();
             other.kill();

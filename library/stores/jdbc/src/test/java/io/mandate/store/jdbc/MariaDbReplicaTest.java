@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.ExternalTool;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -28,15 +29,15 @@ class MariaDbReplicaTest {
     private static final JdbcOptions OPTIONS =
             JdbcOptions.DEFAULT.replication(Replication.SYNCHRONOUS).timeout(Duration.ofSeconds(30));
 
-    private final Unpacked primaryFiles = new Unpacked("MARIADB_HOME");
-    private final Unpacked replicaFiles = new Unpacked("MARIADB_HOME");
+    private final Unpacked primaryFiles = new Unpacked(ExternalTool.MARIADB);
+    private final Unpacked replicaFiles = new Unpacked(ExternalTool.MARIADB);
     private String primary;
     private String replica;
 
     MariaDbReplicaTest() throws Exception {}
 
     private static String start(Unpacked files, String... options) {
-        return new Server("MariaDB", "see MARIADB_HOME", () -> MySqlProcess.startMariaDb(files, options)).url();
+        return new Server("MariaDB", () -> MySqlProcess.startMariaDb(files, options)).url();
     }
 
     @BeforeAll

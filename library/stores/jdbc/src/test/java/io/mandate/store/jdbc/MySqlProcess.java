@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class MySqlProcess {
 
     /** Returns the URL of a database, for its administrator. */
     static String startMariaDb() throws IOException, InterruptedException {
-        return startMariaDb(new Unpacked("MARIADB_HOME"));
+        return startMariaDb(new Unpacked(ExternalTool.MARIADB));
     }
 
     /** As {@link #startMariaDb()}, with more options. */
@@ -43,7 +44,7 @@ final class MySqlProcess {
 
     /** As {@link #startMariaDb()}. The packages may be of a later Debian: they bring their loader and all libraries. */
     static String startMySql() throws IOException, InterruptedException {
-        Unpacked files = new Unpacked("MYSQL_HOME");
+        Unpacked files = new Unpacked(ExternalTool.MYSQL);
         MySqlProcess server = new MySqlProcess(
                 files,
                 files.libraries() + "/ld-linux-x86-64.so.2",

@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -13,7 +14,7 @@ final class PgBouncer {
 
     /** Returns the URL of the same database. */
     static String start() throws IOException {
-        Unpacked files = new Unpacked("PGBOUNCER_HOME");
+        Unpacked files = new Unpacked(ExternalTool.PGBOUNCER);
         URI postgres = URI.create(Server.POSTGRESQL.url().substring("jdbc:".length()));
         int port = Unpacked.freePort();
         Path configuration =

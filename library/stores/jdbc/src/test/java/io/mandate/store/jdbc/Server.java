@@ -9,67 +9,50 @@ import java.sql.SQLException;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
 
 /** The databases that the store is tested on. Each is started when it is first needed, and ends with this JVM. */
 final class Server {
-    static final Server H2 = new Server("H2", "", () -> "jdbc:h2:mem:mandate;DB_CLOSE_DELAY=-1");
+    static final Server H2 = new Server("H2", () -> "jdbc:h2:mem:mandate;DB_CLOSE_DELAY=-1");
 
     /** Nothing here tests what survives a power failure. */
     static final Server POSTGRESQL = new Server(
             "PostgreSQL",
-            "see why the binaries of io.zonky.test.postgres do not run",
             () -> EmbeddedPostgres.builder()
                     .setServerConfig("fsync", "off")
                     .setServerConfig("max_connections", "200")
                     .start()
                     .getJdbcUrl("postgres", "postgres"));
 
-    static final Server MARIADB = new Server(
-            "MariaDB",
-            "install mariadb-server-core, or name the directory where it is unpacked in MARIADB_HOME",
-            MySqlProcess::startMariaDb);
+    static final Server MARIADB = new Server("MariaDB", MySqlProcess::startMariaDb);
 
-    static final Server MYSQL = new Server(
-            "MySQL",
-            "name the directory where mysql-server-core and all it needs are unpacked in MYSQL_HOME",
-            MySqlProcess::startMySql);
+    static final Server MYSQL = new Server("MySQL", MySqlProcess::startMySql);
 
-    static final Server PGBOUNCER = new Server(
-            "PgBouncer",
-            "install pgbouncer, or name the directory where it is unpacked in PGBOUNCER_HOME",
-            PgBouncer::start);
+    static final Server PGBOUNCER = new Server("PgBouncer", PgBouncer::start);
 
     private static final int CONNECTIONS = 30;
 
     private final String name;
-    private final String remedy;
     private final Callable<String> start;
     private String url = "";
     private @Nullable Exception failure;
     private @Nullable HikariDataSource pool;
 
-    Server(String name, String remedy, Callable<String> start) {
+    Server(String name, Callable<String> start) {
         this.name = name;
-        this.remedy = remedy;
         this.start = start;
     }
 
-    /** The URL of a database, for its administrator. Without a server the test is skipped, but fails in CI. */
+    /** The URL of a database, for its administrator. A server that did not start is not tried again. */
     synchronized String url() {
         if (url.isEmpty() && failure == null) {
             try {
                 url = start.call();
             } catch (Exception failed) {
                 failure = failed;
-                System.err.println("*** THE STORE IS NOT TESTED ON " + name + ": " + remedy + " *** " + failed);
             }
         }
         if (failure != null) {
-            if ("true".equals(System.getenv("CI"))) {
-                throw new AssertionError("there is no " + name + ": " + remedy, failure);
-            }
-            Assumptions.abort("there is no " + name + ": " + remedy);
+            throw new AssertionError(name + " did not start: " + failure.getMessage(), failure);
         }
         return url;
     }

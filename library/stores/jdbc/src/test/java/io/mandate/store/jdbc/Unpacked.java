@@ -2,6 +2,7 @@ package io.mandate.store.jdbc;
 
 import static io.mandate.testkit.Eventually.eventually;
 
+import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -22,10 +23,8 @@ final class Unpacked {
     private final List<Process> servers = new ArrayList<>();
     private final Path directory = Files.createTempDirectory("mandate-jdbc");
 
-    /** @param variable of the environment, which names where the package is unpacked; not set if it is installed */
-    Unpacked(String variable) throws IOException {
-        String unpacked = System.getenv(variable);
-        this.home = Path.of(unpacked == null ? "/" : unpacked);
+    Unpacked(ExternalTool server) throws IOException {
+        this.home = server.path();
     }
 
     /** The path of a file of the package. */

@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.fixtures.KubeApiServer;
 import org.junit.jupiter.api.Tag;
 
 @Tag("integration")

@@ -2,6 +2,7 @@ package io.mandate.store.kubernetes;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.CasStore;
+import io.mandate.fixtures.KubeApiServer;
 import io.mandate.testkit.CasStoreConformance;
 import io.mandate.testkit.StoreConformance;
 import java.io.IOException;
@@ -29,13 +30,13 @@ abstract class ConformanceOnKubernetes {
     @Nested
     class Records extends CasStoreConformance {
         @Override
-        public String product() throws IOException {
+        public String product() throws IOException, InterruptedException {
             return cluster.product();
         }
 
         @Override
         protected CasStore connect() throws IOException {
-            return new LeaseObjects(cluster.options("admin"));
+            return new LeaseObjects(Users.options(cluster, "admin"));
         }
 
         @Override
@@ -45,25 +46,26 @@ abstract class ConformanceOnKubernetes {
 
         @Override
         protected CasStore connect(InetSocketAddress address) throws IOException {
-            return new LeaseObjects(cluster.options("admin", address.getPort()));
+            return new LeaseObjects(Users.options(cluster, "admin", address.getPort()));
         }
 
         @Override
         protected CasStore connect(InetSocketAddress address, Duration timeout) throws IOException {
-            return new LeaseObjects(cluster.options("admin", address.getPort()).withTimeout(timeout));
+            return new LeaseObjects(
+                    Users.options(cluster, "admin", address.getPort()).withTimeout(timeout));
         }
     }
 
     @Nested
     class Leases extends StoreConformance {
         @Override
-        public String product() throws IOException {
+        public String product() throws IOException, InterruptedException {
             return cluster.product();
         }
 
         @Override
         protected LeaseStore connect() throws IOException {
-            return KubernetesStore.connect(cluster.options("admin"));
+            return KubernetesStore.connect(Users.options(cluster, "admin"));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.mandate.election.Leader;
 import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import io.mandate.fixtures.KubeApiServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ class KubernetesStoreTest {
     }
 
     private static Answer admin(String method, String path, String body) throws Exception {
-        try (ApiClient admin = new ApiClient(cluster.options("admin"))) {
+        try (ApiClient admin = new ApiClient(Users.options(cluster, "admin"))) {
             Answer answer = soon(admin.send(false, method, path, body));
             assertThat(answer.status()).as(answer.problem("default")).isBetween(200, 201);
             return answer;
@@ -60,8 +61,8 @@ class KubernetesStoreTest {
 
     @Test
     void aTermOutlivesARestartOfTheServerAndTheNextLeaderFollowsAtOnce() throws Exception {
-        try (LeaseStore one = KubernetesStore.connect(cluster.options("admin"));
-                LeaseStore two = KubernetesStore.connect(cluster.options("admin"));
+        try (LeaseStore one = KubernetesStore.connect(Users.options(cluster, "admin"));
+                LeaseStore two = KubernetesStore.connect(Users.options(cluster, "admin"));
                 Election first = candidate(one, "restart", "first");
                 Election second = candidate(two, "restart", "second")) {
             Leadership leading = soon(first.lead());
@@ -84,7 +85,7 @@ class KubernetesStoreTest {
 
     @Test
     void aStoreCanBeOpenedBeforeTheServerRuns() throws Exception {
-        KubernetesOptions options = cluster.options("admin");
+        KubernetesOptions options = Users.options(cluster, "admin");
         cluster.kill();
         try (LeaseStore store = KubernetesStore.connect(options);
                 Election election = candidate(store, "early", "only")) {
@@ -97,7 +98,7 @@ class KubernetesStoreTest {
 
     @Test
     void aUserNeedsTheRoleThatTheMessageNames() throws Exception {
-        try (LeaseStore store = KubernetesStore.connect(cluster.options("guest"));
+        try (LeaseStore store = KubernetesStore.connect(Users.options(cluster, "guest"));
                 Election election = candidate(store, "permitted", "only")) {
             assertThatThrownBy(() -> soon(election.leader()))
                     .hasMessageContaining("--verb=get,create,update,watch --resource=leases.coordination.k8s.io")
@@ -118,7 +119,8 @@ class KubernetesStoreTest {
 
     @Test
     void aMissingNamespaceIsNamedAndMayBeCreatedLater() throws Exception {
-        try (LeaseStore store = KubernetesStore.connect(cluster.options("admin").withNamespace("later"));
+        try (LeaseStore store =
+                        KubernetesStore.connect(Users.options(cluster, "admin").withNamespace("later"));
                 Election election = candidate(store, "namespace", "only")) {
             assertThatThrownBy(() -> soon(election.leader())).hasMessageContaining("kubectl create namespace later");
 
@@ -152,9 +154,10 @@ class KubernetesStoreTest {
 
     @Test
     void applicationsWithDifferentPrefixesShareANamespace() throws Exception {
-        try (LeaseStore one = KubernetesStore.connect(cluster.options("admin").withPrefix("billing"));
+        try (LeaseStore one =
+                        KubernetesStore.connect(Users.options(cluster, "admin").withPrefix("billing"));
                 LeaseStore two =
-                        KubernetesStore.connect(cluster.options("admin").withPrefix("shipping"));
+                        KubernetesStore.connect(Users.options(cluster, "admin").withPrefix("shipping"));
                 Election ofBilling = candidate(one, "nightly", "one");
                 Election ofShipping = candidate(two, "nightly", "two");
                 Leadership first = soon(ofBilling.lead());
@@ -167,7 +170,7 @@ class KubernetesStoreTest {
     /** Some servers would create it again, with the old content. */
     @Test
     void aDeletedLeaseStaysDeletedAndTheNextOneHasAnotherVersion() throws Exception {
-        try (LeaseObjects records = new LeaseObjects(cluster.options("admin"))) {
+        try (LeaseObjects records = new LeaseObjects(Users.options(cluster, "admin"))) {
             String absent = soon(records.read("test/1").toCompletableFuture()).version();
             String version = write(records, absent, "first").orElseThrow();
             admin("DELETE", LEASES + "/mandate-test-1", "");
@@ -187,7 +190,8 @@ class KubernetesStoreTest {
     /** What {@code kubectl get lease} shows. */
     @Test
     void peopleSeeWhoLeads() throws Exception {
-        try (LeaseStore store = KubernetesStore.connect(cluster.options("admin").withPrefix("people"));
+        try (LeaseStore store =
+                        KubernetesStore.connect(Users.options(cluster, "admin").withPrefix("people"));
                 Election election = candidate(store, "billing", "host-7");
                 Leadership leading = soon(election.lead())) {
             String selected = "?labelSelector=mandate.io/prefix%3Dpeople,mandate.io/kind%3Dkeys";

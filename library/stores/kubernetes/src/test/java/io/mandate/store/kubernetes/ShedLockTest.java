@@ -1,6 +1,7 @@
 package io.mandate.store.kubernetes;
 
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.KubeApiServer;
 import io.mandate.shedlock.conformance.ShedLockConformance;
 import java.io.IOException;
 import java.util.Objects;
@@ -21,6 +22,6 @@ class ShedLockTest extends ShedLockConformance {
 
     @Override
     protected LeaseStore connect() throws IOException {
-        return KubernetesStore.connect(Objects.requireNonNull(cluster).options("admin"));
+        return KubernetesStore.connect(Users.options(Objects.requireNonNull(cluster), "admin"));
     }
 }

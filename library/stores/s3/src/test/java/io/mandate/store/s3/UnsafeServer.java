@@ -2,6 +2,7 @@ package io.mandate.store.s3;
 
 import static io.mandate.testkit.Eventually.eventually;
 
+import io.mandate.fixtures.ExternalTool;
 import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /** A server with S3's interface, in a JVM of its own, with a bucket "elections". */
@@ -18,7 +18,7 @@ final class UnsafeServer implements AutoCloseable {
     private final StoreProcess process;
     private final InetSocketAddress address;
 
-    private UnsafeServer(String home, Program program) throws IOException {
+    private UnsafeServer(Path home, Program program) throws IOException {
         int port = StoreProcess.freePort();
         this.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         this.process = StoreProcess.start(directory -> {
@@ -42,7 +42,7 @@ final class UnsafeServer implements AutoCloseable {
     /** Adobe's S3Mock, with its jars where {@code S3MOCK_HOME} says. */
     static UnsafeServer s3Mock() throws IOException {
         return new UnsafeServer(
-                home("S3MOCK_HOME"),
+                ExternalTool.S3MOCK.path(),
                 (directory, port) -> List.of(
                         "com.adobe.testing.s3mock.S3MockApplication",
                         "--http.port=" + port,
@@ -53,7 +53,7 @@ final class UnsafeServer implements AutoCloseable {
 
     /** S3Proxy with objects in memory, and its jars where {@code S3PROXY_HOME} says. */
     static UnsafeServer s3Proxy() throws IOException {
-        return new UnsafeServer(home("S3PROXY_HOME"), (directory, port) -> {
+        return new UnsafeServer(ExternalTool.S3PROXY.path(), (directory, port) -> {
             Path settings = Files.writeString(directory.resolve("settings"), """
                     s3proxy.endpoint=http://127.0.0.1:%d
                     s3proxy.authorization=none
@@ -63,21 +63,6 @@ final class UnsafeServer implements AutoCloseable {
                     """.formatted(port));
             return List.of("org.gaul.s3proxy.Main", "--properties", settings.toString());
         });
-    }
-
-    /** Skips the test if there are no jars, or fails it in CI. */
-    private static String home(String variable) {
-        String home = System.getenv(variable);
-        if (home != null) {
-            return home;
-        }
-        String message = "SKIPPED, PROVES NOTHING FOR SERVERS LIKE S3: " + variable
-                + " names no directory with the server's jars; .ci/run shows how to get them";
-        if ("true".equals(System.getenv("CI"))) {
-            throw new AssertionError(message);
-        }
-        System.err.println("*** " + message + " ***");
-        return Assumptions.abort(message);
     }
 
     InetSocketAddress address() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
+import io.mandate.fixtures.Ensemble;
 import io.mandate.testkit.Answers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,6 +1,7 @@
 package io.mandate.store.zookeeper;
 
 import io.mandate.election.store.records.CasStore;
+import io.mandate.fixtures.Ensemble;
 import io.mandate.testkit.CasStoreConformance;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,7 @@
 package io.mandate.store.zookeeper;
 
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.Ensemble;
 import io.mandate.shedlock.conformance.ShedLockConformance;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;

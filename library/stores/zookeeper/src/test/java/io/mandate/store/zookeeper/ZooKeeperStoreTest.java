@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import io.mandate.fixtures.Ensemble;
 import io.mandate.testkit.Answers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
