@@ -97,9 +97,7 @@ final class Frame {
                 .writeBytes(payload);
     }
 
-    /**
-     * Creates a hello, with the highest version in the place of the call id, which nodes with a single version ignore.
-     */
+    /** Creates a hello, with the highest version in the place of the call id. */
     static ByteBuf hello(ByteBufAllocator allocator, byte kind, PeerHello hello) {
         ByteBuf frame = begin(allocator, kind, 0, hello.versions().highest(), hello.bytes());
         hello.write(frame);

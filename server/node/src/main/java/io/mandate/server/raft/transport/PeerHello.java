@@ -54,7 +54,7 @@ public record PeerHello(
     /**
      * Reads a hello.
      *
-     * @param highest the highest version that the other node speaks, 0 if it sends only one
+     * @param highest the highest version that the other node speaks, 0 from a node of 5c16062
      * @throws TransportException if the bytes are not a hello
      * @throws VersionsApartException if the nodes have no common version
      */
@@ -63,9 +63,14 @@ public record PeerHello(
             throw new TransportException("the connection does not begin with a hello of a Mandate node");
         }
         int lowest = in.readUnsignedShort();
+        if (highest == 0) {
+            // Its hello looks like that of version 2, but its messages and its log are another protocol's.
+            in.skipBytes(Long.BYTES);
+            throw VersionsApartException.ofUnmigrated(in.readLong());
+        }
         PeerVersions versions;
         try {
-            versions = new PeerVersions(lowest, highest == 0 ? lowest : Math.toIntExact(highest));
+            versions = new PeerVersions(lowest, Math.toIntExact(highest));
         } catch (IllegalArgumentException | ArithmeticException wrong) {
             throw new TransportException("a hello with the invalid versions " + lowest + " to " + highest);
         }

@@ -203,7 +203,13 @@ final class PeerPort {
                 validate(context, hello);
             } catch (VersionsApartException apart) {
                 requireCertified(context, null);
-                reject(context, 0, String.valueOf(apart.getMessage()));
+                String reason = String.valueOf(apart.getMessage());
+                reject(context, apart.member(), reason);
+                if (apart.member() != 0) {
+                    // Such a node closes this one's connections without a reason. A node with an empty disk must
+                    // still learn that the cluster exists, or it would begin another one.
+                    transport.notifyListeners(listener -> listener.refused(apart.member(), reason));
+                }
             }
         }
 

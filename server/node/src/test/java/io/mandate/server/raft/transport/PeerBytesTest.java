@@ -43,7 +43,7 @@ class PeerBytesTest {
     private static final long SEED = 20_260_302;
 
     /** The hello of a release with version 2 only: cluster 42, member 7, two groups. */
-    private static final String HELLO_OF_VERSION_TWO = "00000033" + "01" + "00" + "0000000000000000" + "4d4e4454"
+    private static final String HELLO_OF_VERSION_TWO = "00000033" + "01" + "00" + "0000000000000002" + "4d4e4454"
             + "0002" + "000000000000002a" + "0000000000000007" + "0002" + "00000000000000010000000000000002" + "00";
 
     private final Queue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
@@ -170,8 +170,24 @@ class PeerBytesTest {
         }
         byte[] own = bytes(Frame.hello(HEAP, Frame.KIND_HELLO, hello(new PeerVersions(2, 3), 7)));
         byte[] old = HexFormat.of().parseHex(HELLO_OF_VERSION_TWO);
-        old[13] = 3; // the only difference: the highest version, which version 2 ignores
+        old[13] = 3; // the only difference: the highest version
         assertThat(own).isEqualTo(old);
+    }
+
+    /** 5c16062 calls its protocol 2 as well, but names no highest version. */
+    @Test
+    void aNodeThatMustBeMigratedIsRejectedWithTheRemedy() throws Exception {
+        byte[] hello = HexFormat.of().parseHex(HELLO_OF_VERSION_TWO);
+        hello[13] = 0;
+        try (Connection other = new Connection()) {
+            other.send(hello);
+            assertThat(other.read())
+                    .startsWith(Frame.KIND_REFUSED)
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("member 7 runs build 5c16062", "stop all nodes");
+            assertThat(other.isClosed()).isTrue();
+        }
+        assertServes();
     }
 
     @Test
