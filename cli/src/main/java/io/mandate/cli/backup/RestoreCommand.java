@@ -108,14 +108,14 @@ final class RestoreCommand implements Callable<Integer> {
                 .entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
         output.print(
                 new Fields()
-                        .with("taken", backup.taken().toString())
+                        .with("taken", backup.takenText())
                         .with("cluster", clusterId)
                         .with("name", cluster.name())
                         .with("dataDir", member.dataDirectory().toString())
                         .with("initialCluster", members)
                         .with("initialClusterToken", cluster.token())
                         .with("groups", backup.groups()),
-                "restored the data of " + backup.taken() + " for cluster " + clusterId
+                "restored the data (taken: " + backup.takenText() + ") for cluster " + clusterId
                         + "; every member must print this id. Start it with your other settings and:",
                 "mandate server --name " + cluster.name() + " --data-dir " + member.dataDirectory()
                         + " --listen-peer-urls " + cluster.peerUrls().get(cluster.name()) + " --initial-cluster "

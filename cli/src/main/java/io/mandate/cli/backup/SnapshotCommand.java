@@ -47,8 +47,8 @@ public final class SnapshotCommand {
     /** The hash is that of {@code etcdctl endpoint hashkv} at the revision. */
     private static Fields describe(BackupFile backup, int group, Keyspace keyspace) {
         return new Fields()
-                .with("taken", backup.taken().toString())
-                .with("cluster", Long.toHexString(backup.clusterId()))
+                .with("taken", backup.takenText())
+                .with("cluster", backup.clusterText())
                 .with("group", group)
                 .withExact("revision", keyspace.revision())
                 .with("hash", Integer.toUnsignedLong(((HashKv.Hashed) keyspace.hashKv(0)).hash()))

@@ -8,8 +8,10 @@ import io.mandate.server.tls.PortTls;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,18 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
                         any.snapshotCount(),
                         any.requestBytesMax()),
                 null);
+    }
+
+    /**
+     * The places that this member may have in a directory that must be migrated. {@code mandate dev} of 5c16062 derived
+     * its ids from the URL on which it listened.
+     */
+    List<ReplicaOptions> earlierPlaces(NodeOptions options) {
+        InitialCluster asItListens = new InitialCluster(name, Map.of(name, options.listenPeerUrl()), token);
+        return (peerUrls.size() == 1 ? Stream.of(this, asItListens) : Stream.of(this))
+                .map(cluster ->
+                        cluster.stopped(options.dataDirectory(), options.raft().groups()))
+                .toList();
     }
 
     ReplicaOptions running(NodeOptions options, @Nullable PortTls tls) {

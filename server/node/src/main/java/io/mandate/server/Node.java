@@ -13,6 +13,7 @@ import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
+import io.mandate.server.migration.Migration;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftHost;
 import io.mandate.server.tls.PortTls;
@@ -155,6 +156,7 @@ public final class Node implements AutoCloseable {
     }
 
     private RaftHost openHost(@Nullable PortTls tls) throws IOException {
+        Migration.runIfNeeded(options.cluster().earlierPlaces(options));
         if (options.forceNewCluster()) {
             Restore.forceNewCluster(options.cluster()
                     .alone()

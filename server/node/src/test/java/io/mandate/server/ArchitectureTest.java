@@ -15,7 +15,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheRaftPackageUsesTheCore = noClasses()
             .that()
-            .resideOutsideOfPackage("io.mandate.server.raft..")
+            .resideOutsideOfPackages("io.mandate.server.raft..", "io.mandate.server.migration")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.mandate.raft");
@@ -47,8 +47,12 @@ class ArchitectureTest {
             .definedBy("io.mandate.server.raft.transport")
             .layer("log")
             .definedBy("io.mandate.server.log")
+            .layer("migration")
+            .definedBy("io.mandate.server.migration")
+            .whereLayer("migration")
+            .mayOnlyBeAccessedByLayers("node")
             .whereLayer("log")
-            .mayOnlyBeAccessedByLayers("raft")
+            .mayOnlyBeAccessedByLayers("raft", "migration")
             .whereLayer("node")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("http")
@@ -60,7 +64,7 @@ class ArchitectureTest {
             .whereLayer("lease")
             .mayOnlyBeAccessedByLayers("node", "etcd")
             .whereLayer("raft")
-            .mayOnlyBeAccessedByLayers("node", "http", "etcd", "watch", "lease")
+            .mayOnlyBeAccessedByLayers("node", "http", "etcd", "watch", "lease", "migration")
             .whereLayer("transport")
             .mayOnlyBeAccessedByLayers("raft", "node");
 

@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
 import io.mandate.server.files.Sha256;
+import io.mandate.server.migration.BareSnapshot;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -19,8 +20,10 @@ import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 
 /**
- * The file of a {@link Backup}, whose digest is right.
+ * The file of a {@link Backup} or a {@link BareSnapshot}, whose digest is right.
  *
+ * @param clusterId 0 if the file does not say
+ * @param taken {@link Instant#EPOCH} if the file does not say
  * @param digest SHA-256, in hexadecimal
  */
 public record BackupFile(Path file, long clusterId, Instant taken, int groups, String digest) {
@@ -39,7 +42,11 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
     /** As {@link #open(Path)}, and reports how many bytes have been read. */
     public static BackupFile open(Path file, LongConsumer progress) throws IOException {
         try (DataInputStream in = stream(file)) {
-            if (Files.size(file) < HEADER_BYTES + Sha256.BYTES || in.readLong() != Backup.MAGIC) {
+            long magic = Files.size(file) < HEADER_BYTES + Sha256.BYTES ? 0 : in.readLong();
+            if (magic == BareSnapshot.MAGIC) {
+                return new BackupFile(file, 0, Instant.EPOCH, 1, verifiedDigest(file, progress));
+            }
+            if (magic != Backup.MAGIC) {
                 throw new IOException(
                         file + " is no snapshot of Mandate. If it is one of etcd, restore it with etcdutl,"
                                 + " start that etcd, and use 'mandate copy'");
@@ -52,6 +59,16 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
             }
             return new BackupFile(file, in.readLong(), Instant.ofEpochMilli(in.readLong()), in.readInt(), digest);
         }
+    }
+
+    /** When the backup was taken, for people. */
+    public String takenText() {
+        return taken.equals(Instant.EPOCH) ? "unknown" : taken.toString();
+    }
+
+    /** The id of the cluster, for people. */
+    public String clusterText() {
+        return clusterId == 0 ? "unknown" : Long.toHexString(clusterId);
     }
 
     private static String verifiedDigest(Path file, LongConsumer progress) throws IOException {
@@ -82,7 +99,11 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
     void forEachGroup(LongConsumer progress, ObjIntConsumer<Keyspace> action) throws IOException {
         long read = HEADER_BYTES;
         try (DataInputStream in = stream(file)) {
-            in.skipNBytes(HEADER_BYTES);
+            if (in.readLong() == BareSnapshot.MAGIC) {
+                action.accept(BareSnapshot.read(file, Files.size(file) - Sha256.BYTES, progress), 0);
+                return;
+            }
+            in.skipNBytes(HEADER_BYTES - Long.BYTES);
             for (int group = 0; group < groups; group++) {
                 KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
                 for (int length = in.readInt(); length > 0; length = in.readInt()) {

@@ -181,8 +181,9 @@ public final class Identity implements AutoCloseable {
             throw new IdentityException(
                     "data directory " + directory + " has format " + actual + ", this version writes "
                             + FORMAT
-                            + " and cannot read it: one node after the other, move the directory away and start the"
-                            + " node with an empty one and --initial-cluster-state existing");
+                            + " and cannot read it: run the release that wrote it. If that is an older one, save a"
+                            + " backup there with 'etcdctl snapshot save', and make a new cluster of it with"
+                            + " 'mandate snapshot restore'");
         }
     }
 

@@ -1,0 +1,268 @@
+package io.mandate.server.migration;
+
+import io.mandate.server.files.DiskFault;
+import io.mandate.server.files.PrivateFiles;
+import io.mandate.server.log.FailedLogException;
+import io.mandate.server.log.SegmentLog;
+import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.host.StoppedNode;
+import io.mandate.server.raft.identity.DurableProperties;
+import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.proposal.UnreadableBatchException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Migrates a data directory of format 3 in place, as it may be a mount point. The format in the file {@code identity}
+ * says how far the migration is, and that file is replaced atomically:
+ *
+ * <ol>
+ *   <li>Format 3. The new files are written to a subdirectory, fsynced and read back. No old file changes, so 5c16062
+ *       can still start. What an earlier attempt has left is deleted first, as it may be out of date.
+ *   <li>{@link #UNFINISHED}, on which no node starts. The old files are deleted, and the new ones take their places.
+ *       Each of these steps can be repeated.
+ *   <li>The present format. No old file is left on which 5c16062 could start, and hand out the same tokens again.
+ * </ol>
+ *
+ * The files {@code lock} and {@code members} have the same format in both.
+ */
+public final class Migration {
+    private static final Logger LOG = LoggerFactory.getLogger(Migration.class);
+
+    private static final String FORMAT = "format";
+    private static final String OLD = "3";
+
+    /** Releases that refuse a format print it, so it says what to do. */
+    private static final String UNFINISHED = "'half migrated: start the newest release again'";
+
+    /** While the migration is unfinished, the identity has the format of the new files under this name. */
+    private static final String NEXT_FORMAT = "next-format";
+
+    private static final String STAGE = "migration.unfinished";
+    private static final String IDENTITY = "identity";
+    private static final String LOG_DIRECTORY = "log";
+    private static final String SNAPSHOTS = "snapshots";
+
+    private static final String REPLACE_MEMBER = "In a cluster, migrate the other members first; then move this"
+            + " directory away and start the node with --initial-cluster-state existing";
+
+    /** What must be durable before the next step begins. */
+    interface Step {
+        void run() throws IOException;
+    }
+
+    private final List<ReplicaOptions> candidates;
+    private final Path directory;
+    private final Path stage;
+
+    Migration(List<ReplicaOptions> candidates) {
+        this.candidates = candidates;
+        this.directory = candidates.get(0).dataDirectory();
+        this.stage = directory.resolve(STAGE);
+    }
+
+    /**
+     * Migrates a node's data directory if it has format 3, or finishes a migration that was interrupted. Leaves any
+     * other directory alone.
+     *
+     * @param candidates who the node may have been, all with the same directory. Format 3 has the ids of cluster and
+     *     member, but not the addresses from which they follow
+     * @throws IdentityException if the directory is in use, is another node's, or cannot be migrated
+     * @throws IOException if the disk fails; the next start tries again
+     */
+    public static void runIfNeeded(List<ReplicaOptions> candidates) throws IOException {
+        Migration migration = new Migration(candidates);
+        if (!migration.steps().isEmpty()) {
+            migration.run();
+        }
+    }
+
+    private void run() throws IOException {
+        try {
+            FileChannel lock = Identity.lock(directory);
+            try (lock) {
+                LOG.info("migrating data-dir={} from-format={}", directory, OLD);
+                runSteps();
+                LOG.info("migrated data-dir={}", directory);
+            }
+        } catch (DamageException damage) {
+            throw refusal(damage.getMessage() + ". " + REPLACE_MEMBER
+                    + ". A node without other members needs a backup and 'mandate snapshot restore'");
+        } catch (IOException failed) {
+            throw interrupted(failed);
+        } catch (UncheckedIOException | FailedLogException failed) {
+            throw interrupted(failed.getCause() == null ? failed : failed.getCause());
+        }
+    }
+
+    private void runSteps() throws IOException {
+        try {
+            for (Step step : steps()) {
+                step.run();
+            }
+        } finally {
+            if (OLD.equals(identity().get(FORMAT))) {
+                delete(stage); // it may be what has filled the disk
+            }
+        }
+    }
+
+    private Map<String, String> identity() {
+        return DurableProperties.read(directory.resolve(IDENTITY));
+    }
+
+    private String cannot(String reason) {
+        return "cannot migrate data directory " + directory + ": " + reason;
+    }
+
+    private IdentityException refusal(String reason) {
+        return new IdentityException(cannot(reason));
+    }
+
+    private IOException interrupted(Throwable cause) {
+        return new IOException(
+                cannot(DiskFault.reason(cause)) + ". Nothing is lost: make the directory writable, with space for a"
+                        + " second copy of its data, and start the node again",
+                cause);
+    }
+
+    /** The steps that remain. */
+    List<Step> steps() {
+        Map<String, String> identity = identity();
+        List<Step> steps = new ArrayList<>();
+        if (OLD.equals(identity.get(FORMAT))) {
+            ReplicaOptions staged = staged(owner(identity));
+            steps.add(() -> delete(stage));
+            steps.add(() -> convert(staged));
+            steps.add(() -> readBack(staged));
+            steps.add(() -> commit(identity));
+        } else if (!UNFINISHED.equals(identity.get(FORMAT))) {
+            return steps;
+        }
+        steps.add(this::deleteOldGroups);
+        for (String name : List.of(LOG_DIRECTORY, SNAPSHOTS)) {
+            steps.add(() -> makeRoomFor(name));
+            steps.add(() -> moveIn(name));
+        }
+        steps.add(() -> delete(stage));
+        steps.add(this::finish);
+        return steps;
+    }
+
+    private ReplicaOptions owner(Map<String, String> identity) {
+        ReplicaOptions owner = candidates.stream()
+                .filter(node -> Long.toHexString(node.clusterId()).equals(identity.get("cluster"))
+                        && Long.toHexString(node.memberId()).equals(identity.get("member")))
+                .findFirst()
+                .orElseThrow(() -> refusal("it belongs to member " + identity.get("member") + " of cluster "
+                        + identity.get("cluster") + ", and the settings name another. Start the node once with the"
+                        + " --name, peer URLs, --initial-cluster and --initial-cluster-token that it had before"));
+        String groups = identity.get("groups");
+        if (!Integer.toString(owner.settings().groups()).equals(groups)) {
+            throw refusal("it has " + groups + " groups. Start the node with --groups " + groups);
+        }
+        if (Boolean.parseBoolean(identity.get("replacing"))) {
+            throw refusal("the node had lost its disk and had not caught up, so it must not vote. " + REPLACE_MEMBER);
+        }
+        return owner;
+    }
+
+    /** Whatever its flags say now, the node is one of the members with which the cluster began. */
+    private ReplicaOptions staged(ReplicaOptions node) {
+        return new ReplicaOptions(
+                node.node(),
+                node.clusterId(),
+                node.memberId(),
+                node.peers(),
+                node.listenAddress(),
+                stage,
+                false,
+                node.settings(),
+                node.peerScheme(),
+                null);
+    }
+
+    private void convert(ReplicaOptions staged) throws IOException {
+        int groups = staged.settings().groups();
+        try (Identity identity = Identity.open(staged);
+                OldLog oldLog = OldLog.open(directory.resolve(LOG_DIRECTORY), groups);
+                SegmentLog log =
+                        SegmentLog.open(stage.resolve(LOG_DIRECTORY), SegmentLogOptions.forGroups(groups, true))) {
+            for (int group = 0; group < groups; group++) {
+                new GroupConversion(directory, oldLog, group, staged).writeTo(log);
+            }
+            PrivateFiles.forceNameOf(stage.resolve(SNAPSHOTS).resolve("0"));
+            identity.initialize();
+            PrivateFiles.forceNameOf(stage);
+        }
+    }
+
+    /** The old files are deleted only when every snapshot has been loaded and every request has been executed. */
+    private void readBack(ReplicaOptions staged) throws IOException {
+        DurableProperties.read(directory.resolve("members"));
+        try (StoppedNode node = StoppedNode.lock(staged)) {
+            node.replay();
+        } catch (UnreadableBatchException unreadable) {
+            throw new DamageException(directory.resolve(LOG_DIRECTORY), "it has " + unreadable.getMessage());
+        }
+    }
+
+    /** The disk keeps its incarnation: the other members know it, and would refuse another. */
+    private void commit(Map<String, String> old) {
+        Map<String, String> identity = DurableProperties.read(stage.resolve(IDENTITY));
+        identity.put("incarnation", old.get("incarnation"));
+        identity.put(NEXT_FORMAT, identity.put(FORMAT, UNFINISHED));
+        DurableProperties.write(directory.resolve(IDENTITY), identity);
+    }
+
+    private void deleteOldGroups() throws IOException {
+        Path groups = directory.resolve("groups");
+        if (Files.exists(groups) && !Files.exists(stage.resolve(LOG_DIRECTORY))) {
+            throw new DamageException(stage, "the migrated files were removed from it");
+        }
+        delete(groups);
+    }
+
+    private void makeRoomFor(String name) throws IOException {
+        if (Files.exists(stage.resolve(name))) {
+            delete(directory.resolve(name));
+        }
+    }
+
+    private void moveIn(String name) throws IOException {
+        if (Files.exists(stage.resolve(name))) {
+            Files.move(stage.resolve(name), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        }
+        PrivateFiles.forceNameOf(directory.resolve(name));
+    }
+
+    private void finish() {
+        Map<String, String> identity = identity();
+        identity.put(FORMAT, identity.remove(NEXT_FORMAT));
+        DurableProperties.write(directory.resolve(IDENTITY), identity);
+    }
+
+    private static void delete(Path root) throws IOException {
+        if (Files.exists(root)) {
+            try (Stream<Path> files = Files.walk(root)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+        PrivateFiles.forceNameOf(root);
+    }
+}
