@@ -21,6 +21,13 @@ public sealed interface Command
 
     <R> R accept(Handler<R> handler);
 
+    /** Whether the command may need more space. A store that is full refuses such commands, and no others. */
+    default boolean growsData() {
+        return this instanceof TxnOperation.Txn txn
+                ? WritesSpace.inAnyBranch(txn)
+                : this instanceof TxnOperation.Put || this instanceof LeaseGrant;
+    }
+
     /** Has a method for each kind of command, so that a new kind is a compile error wherever it is not handled. */
     interface Handler<R> {
         R put(TxnOperation.Put put);

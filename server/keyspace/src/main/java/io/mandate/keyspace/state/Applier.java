@@ -13,7 +13,6 @@ import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RequestRules;
 import io.mandate.keyspace.api.TxnOperation;
-import io.mandate.keyspace.api.WritesSpace;
 import io.mandate.keyspace.index.LeaseEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,7 +71,7 @@ public final class Applier implements Command.Handler<Applied> {
 
     @Override
     public Applied put(TxnOperation.Put put) {
-        Reason reason = alarmAgainst(true);
+        Reason reason = alarmAgainst(put);
         if (reason == null && isLeaseMissing(put)) {
             reason = Reason.LEASE_NOT_FOUND;
         }
@@ -85,7 +84,7 @@ public final class Applier implements Command.Handler<Applied> {
 
     @Override
     public Applied deleteRange(TxnOperation.DeleteRange deleteRange) {
-        Reason reason = alarmAgainst(false);
+        Reason reason = alarmAgainst(deleteRange);
         if (reason != null) {
             return refused(reason);
         }
@@ -100,7 +99,7 @@ public final class Applier implements Command.Handler<Applied> {
      */
     @Override
     public Applied txn(TxnOperation.Txn txn) {
-        Reason reason = alarmAgainst(WritesSpace.inAnyBranch(txn));
+        Reason reason = alarmAgainst(txn);
         if (reason != null) {
             return refused(reason);
         }
@@ -119,7 +118,7 @@ public final class Applier implements Command.Handler<Applied> {
 
     @Override
     public Applied compact(Command.Compact compact) {
-        Reason reason = alarmAgainst(false);
+        Reason reason = alarmAgainst(compact);
         if (reason == null && compact.revision() <= state.compactedRevision()) {
             reason = Reason.REVISION_COMPACTED;
         }
@@ -135,7 +134,7 @@ public final class Applier implements Command.Handler<Applied> {
 
     @Override
     public Applied leaseGrant(Command.LeaseGrant grant) {
-        Reason reason = alarmAgainst(true);
+        Reason reason = alarmAgainst(grant);
         if (reason == null && state.leases.get(grant.leaseId()) != null) {
             reason = Reason.LEASE_EXISTS;
         }
@@ -153,7 +152,7 @@ public final class Applier implements Command.Handler<Applied> {
 
     @Override
     public Applied leaseRevoke(Command.LeaseRevoke revoke) {
-        Reason reason = alarmAgainst(false);
+        Reason reason = alarmAgainst(revoke);
         LeaseEntry lease = state.leases.get(revoke.leaseId());
         if (reason != null) {
             return refused(reason);
@@ -168,7 +167,7 @@ public final class Applier implements Command.Handler<Applied> {
 
     @Override
     public Applied leaseExpire(Command.LeaseExpire expire) {
-        Reason reason = alarmAgainst(false);
+        Reason reason = alarmAgainst(expire);
         if (reason == null && expire.leaderTerm() != term) {
             reason = Reason.STALE_TERM;
         }
@@ -280,19 +279,15 @@ public final class Applier implements Command.Handler<Applied> {
         return draft.commit();
     }
 
-    /**
-     * The reason for which an active alarm forbids a command, if any.
-     *
-     * @param growsData whether the command may need space
-     */
-    private @Nullable Reason alarmAgainst(boolean growsData) {
+    /** The reason for which an active alarm forbids a command, if any. */
+    private @Nullable Reason alarmAgainst(Command command) {
         if (state.alarms().isEmpty()) {
             return null;
         }
         if (state.hasAlarm(Alarm.Kind.CORRUPT)) {
             return Reason.CORRUPT;
         }
-        return growsData && state.hasAlarm(Alarm.Kind.NO_SPACE) ? Reason.NO_SPACE : null;
+        return state.hasAlarm(Alarm.Kind.NO_SPACE) && command.growsData() ? Reason.NO_SPACE : null;
     }
 
     private @Nullable Reason refusalOfPut(TxnOperation operation) {

@@ -18,7 +18,7 @@ import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
-import io.mandate.server.etcd.call.SpaceQuota;
+import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.etcd.console.Consoles;
 import io.mandate.server.etcd.kv.KvService;
 import io.mandate.server.etcd.kv.PhysicalCompaction;
@@ -151,25 +151,26 @@ public final class EtcdApi implements AutoCloseable {
         Replica replica = group.replica;
         WatchHub hub = group.hub;
         Headers headers = new Headers(replica);
-        SpaceQuota quota = new SpaceQuota(replica, groupQuotaBytes);
+        Writes writes = new Writes(replica, groupQuotaBytes);
         return Stream.<BindableService>of(
                         new KvService(
                                 replica,
                                 access,
                                 headers,
                                 new RequestTranslation(new RequestRules(options.transactionOperationsMax())),
-                                quota,
+                                writes,
                                 largeReads,
                                 new PhysicalCompaction(replica, scheduler),
                                 reads.get(number)),
                         new WatchService(hub, replica, access, headers, requireLeaderStreams, messageBytesMax),
                         new LeaseService(
-                                replica, group.keeper, access, headers, quota, requireLeaderStreams, largeReads),
+                                replica, group.keeper, access, headers, writes, requireLeaderStreams, largeReads),
                         new ClusterService(replicas.get(0), members, access, headers),
                         new MaintenanceService(replica, replicas, members, access, headers, largeReads),
-                        new AuthService(replicas, access, logins, headers),
-                        new ElectionService(replica, hub, access, headers, quota, requireLeaderStreams),
-                        new LockService(replica, hub, access, headers, quota),
+                        new AuthService(
+                                replicas, new Writes(replicas.get(0), groupQuotaBytes), access, logins, headers),
+                        new ElectionService(replica, hub, access, headers, writes, requireLeaderStreams),
+                        new LockService(replica, hub, access, headers, writes),
                         consoles.service(replica, group.keeper),
                         new HealthStatusManager().getHealthService())
                 .map(service -> ServerInterceptors.intercept(service, innermostFirst))

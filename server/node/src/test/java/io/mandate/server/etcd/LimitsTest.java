@@ -68,6 +68,25 @@ class LimitsTest {
     }
 
     @Test
+    void aTransactionThatOnlyDeletesIsServedBeyondTheQuota() {
+        try (EtcdApiFixture api = new EtcdApiFixture(1_000)) {
+            api.kv().put(put("a", "1"));
+            DeleteRangeRequest all = DeleteRangeRequest.newBuilder()
+                    .setKey(bytes("a"))
+                    .setRangeEnd(bytes("z".repeat(2_000)))
+                    .build();
+
+            api.kv()
+                    .txn(TxnRequest.newBuilder()
+                            .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(all))
+                            .build());
+
+            assertThat(api.kv().range(range("a")).getCount()).isZero();
+            assertThat(api.replica.keyspace().alarms()).isEmpty();
+        }
+    }
+
+    @Test
     void theQuotaAlarmIsProposedOnceForAnyNumberOfRefusedWrites() {
         try (EtcdApiFixture api = new EtcdApiFixture(10)) {
             for (int i = 0; i < 3; i++) {

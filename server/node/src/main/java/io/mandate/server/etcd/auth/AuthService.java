@@ -55,6 +55,7 @@ import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.ResponseTranslation;
 import io.mandate.server.etcd.call.UnaryResponses;
+import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.raft.Replica;
 import java.util.List;
 import java.util.TreeSet;
@@ -64,12 +65,15 @@ import org.jspecify.annotations.Nullable;
 /** The Auth service. Users and roles are in group 0, and count in all groups, whichever group a call names. */
 public final class AuthService extends AuthGrpc.AuthImplBase {
     private final List<Replica> groups;
+    private final Writes groupZeroWrites;
     private final AccessControl access;
     private final Logins logins;
     private final Headers headers;
 
-    public AuthService(List<Replica> groups, AccessControl access, Logins logins, Headers headers) {
+    public AuthService(
+            List<Replica> groups, Writes groupZeroWrites, AccessControl access, Logins logins, Headers headers) {
         this.groups = groups;
+        this.groupZeroWrites = groupZeroWrites;
         this.access = access;
         this.logins = logins;
         this.headers = headers;
@@ -288,7 +292,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
 
     /** Fences also after a refusal: it may be the repetition of a change whose node failed before it had fenced. */
     private CompletableFuture<Void> change(Caller caller, AuthChange change) {
-        return caller.propose(Request.of(change), groups.get(0)::propose)
+        return groupZeroWrites
+                .submitDetached(caller, Request.of(change))
                 .thenCompose(outcome -> groups.get(0)
                         .readBarrier()
                         .thenCompose(caughtUp -> fence(access.auth()))

@@ -5,15 +5,14 @@ import io.grpc.Deadline;
 import io.grpc.Status;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.KeyRange;
-import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
 import io.mandate.keyspace.api.Request;
 import io.mandate.server.auth.Grants;
 import io.mandate.server.files.Sha256;
 import io.mandate.server.raft.Replica;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client of one call to one group: services do through it whatever needs a permission. Futures fail with etcd's
@@ -26,9 +25,6 @@ import java.util.function.Supplier;
  * docs/internals/auth.md).
  */
 public final class Caller {
-    /** Each further attempt needs another change of users within a round trip. */
-    private static final int ATTEMPTS_MAX = 10;
-
     private final AccessControl access;
     private final Replica group;
     private final Credentials credentials;
@@ -129,27 +125,21 @@ public final class Caller {
                                 : authorizeLatest(requirement).thenApply(again -> result)));
     }
 
-    /** Proposes a request if the user may make it when it is applied. */
-    public CompletableFuture<Outcome> propose(Request request, Function<Request, CompletableFuture<Outcome>> proposer) {
+    /**
+     * As {@link #authorize}, for a write; at once while authentication is off, since the keyspace checks the version.
+     */
+    CompletableFuture<Long> authorizeWrite(Request request) {
         AuthState known = access.auth();
         return known.isEnabled()
-                ? authorize(Requirement.of(request)).thenCompose(version -> propose(request, version, proposer, 1))
-                : propose(request, known.version(), proposer, 1);
+                ? authorize(Requirement.of(request))
+                : CompletableFuture.completedFuture(known.version());
     }
 
-    private CompletableFuture<Outcome> propose(
-            Request request, long version, Function<Request, CompletableFuture<Outcome>> proposer, int attempt) {
-        Request.RequestId id = request.id();
-        if (id != null && !user.isEmpty()) {
-            id = new Request.RequestId(id.sessionId(), id.sequence(), Sha256.id(user));
-        }
-        CompletableFuture<Outcome> proposed = proposer.apply(new Request(request.command(), id, version));
-        return proposed.thenCompose(outcome -> outcome instanceof Outcome.Refused refused
-                        && refused.reason() == Reason.STALE_AUTH
-                        && attempt < ATTEMPTS_MAX
-                ? authorizeLatest(Requirement.of(request))
-                        .thenCompose(latest -> propose(request, latest, proposer, attempt + 1))
-                : proposed);
+    /** A request id bound to the user as last authorized, so that nobody else gets its recorded answer. */
+    Request.@Nullable RequestId own(Request.@Nullable RequestId id) {
+        return id == null || user.isEmpty()
+                ? id
+                : new Request.RequestId(id.sessionId(), id.sequence(), Sha256.id(user));
     }
 
     // For streams, which outlive their tokens.

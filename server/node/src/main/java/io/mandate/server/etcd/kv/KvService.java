@@ -17,15 +17,14 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
-import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.ResponseTranslation;
-import io.mandate.server.etcd.call.SpaceQuota;
 import io.mandate.server.etcd.call.UnaryResponses;
+import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.meter.OperationCount;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicationException;
@@ -46,7 +45,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final AccessControl access;
     private final Headers headers;
     private final RequestTranslation translation;
-    private final SpaceQuota quota;
+    private final Writes writes;
     private final Executor largeReads;
     private final PhysicalCompaction physicalCompaction;
     private final OperationCount reads;
@@ -62,7 +61,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             AccessControl access,
             Headers headers,
             RequestTranslation translation,
-            SpaceQuota quota,
+            Writes writes,
             Executor largeReads,
             PhysicalCompaction physicalCompaction,
             OperationCount reads) {
@@ -70,7 +69,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         this.access = access;
         this.headers = headers;
         this.translation = translation;
-        this.quota = quota;
+        this.writes = writes;
         this.largeReads = largeReads;
         this.physicalCompaction = physicalCompaction;
         this.reads = reads;
@@ -93,7 +92,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> responses) {
-        UnaryResponses.send(toFailedFuture(() -> propose(translation.put(request), true)), responses, outcome -> {
+        UnaryResponses.send(toFailedFuture(() -> write(translation.put(request))), responses, outcome -> {
             Outcome.Written written = UnaryResponses.expect(outcome, Outcome.Written.class);
             return ResponseTranslation.written(written)
                     .setHeader(headers.at(written.revision()))
@@ -103,7 +102,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> responses) {
-        CompletableFuture<Outcome> result = toFailedFuture(() -> propose(translation.deleteRange(request), false));
+        CompletableFuture<Outcome> result = toFailedFuture(() -> write(translation.deleteRange(request)));
         UnaryResponses.send(result, responses, outcome -> {
             Outcome.Deleted deleted = UnaryResponses.expect(outcome, Outcome.Deleted.class);
             return ResponseTranslation.deleted(deleted)
@@ -121,7 +120,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                             isSerializable(request),
                             txn,
                             () -> replica.keyspace().read(txn))
-                    : propose(txn, true);
+                    : write(txn);
         });
         UnaryResponses.send(result, responses, outcome -> {
             Outcome.Decided decided = UnaryResponses.expect(outcome, Outcome.Decided.class);
@@ -144,7 +143,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> responses) {
-        CompletableFuture<Outcome> compacted = propose(new Command.Compact(request.getRevision()), false);
+        CompletableFuture<Outcome> compacted = write(new Command.Compact(request.getRevision()));
         CompletableFuture<Outcome> result = request.getPhysical()
                 ? compacted.thenCompose(outcome -> outcome instanceof Outcome.Done
                         ? physicalCompaction.trimmed(request.getRevision()).thenApply(trimmed -> outcome)
@@ -192,22 +191,12 @@ public final class KvService extends KVGrpc.KVImplBase {
                 executor);
     }
 
-    /**
-     * Proposes a command with the call's request id.
-     *
-     * @param growsData whether the space quota applies
-     */
-    private CompletableFuture<Outcome> propose(Command command, boolean growsData) {
-        Request request = new Request(command, RequestMetadata.requestId());
-        Caller caller = access.caller(replica);
-        CompletableFuture<Outcome> written = caller.propose(
-                request,
-                allowed -> growsData
-                        ? quota.propose(allowed, caller::hasLeft)
-                        : replica.propose(allowed, RequestCodec.size(allowed), caller::hasLeft));
-        return written.thenCompose(outcome -> keyValues(outcome) <= INLINE_RESPONSE_KEY_VALUES_MAX
-                ? written
-                : CompletableFuture.supplyAsync(() -> outcome, largeReads));
+    /** Submits a command with the call's request id. A large response is translated off the node's loop. */
+    private CompletableFuture<Outcome> write(Command command) {
+        return writes.submit(access.caller(replica), new Request(command, RequestMetadata.requestId()))
+                .thenCompose(outcome -> keyValues(outcome) <= INLINE_RESPONSE_KEY_VALUES_MAX
+                        ? CompletableFuture.completedFuture(outcome)
+                        : CompletableFuture.supplyAsync(() -> outcome, largeReads));
     }
 
     /** The number of key-values in the response to a write. */

@@ -26,8 +26,8 @@ import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.ResponseTranslation;
-import io.mandate.server.etcd.call.SpaceQuota;
 import io.mandate.server.etcd.call.UnaryResponses;
+import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.lease.LeaseTime;
 import io.mandate.server.raft.Replica;
@@ -50,7 +50,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final LeaseKeeper keeper;
     private final AccessControl access;
     private final Headers headers;
-    private final SpaceQuota quota;
+    private final Writes writes;
     private final RequireLeaderStreams requireLeaderStreams;
     private final Executor largeReads;
 
@@ -64,14 +64,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             LeaseKeeper keeper,
             AccessControl access,
             Headers headers,
-            SpaceQuota quota,
+            Writes writes,
             RequireLeaderStreams requireLeaderStreams,
             Executor largeReads) {
         this.replica = replica;
         this.keeper = keeper;
         this.access = access;
         this.headers = headers;
-        this.quota = quota;
+        this.writes = writes;
         this.requireLeaderStreams = requireLeaderStreams;
         this.largeReads = largeReads;
     }
@@ -87,9 +87,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         long leaseId = request.getID() == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : request.getID();
         long ttlMillis = RequestMetadata.leaseTtlMillis().orElse(Math.max(request.getTTL(), TTL_SECONDS_MIN) * 1000);
         Request grant = new Request(new Command.LeaseGrant(leaseId, ttlMillis), RequestMetadata.requestId());
-        Caller caller = access.caller(replica);
-        CompletableFuture<Outcome> result = caller.propose(grant, allowed -> quota.propose(allowed, caller::hasLeft));
-        UnaryResponses.send(result, responses, outcome -> {
+        UnaryResponses.send(writes.submit(access.caller(replica), grant), responses, outcome -> {
             Outcome.Granted granted = UnaryResponses.expect(outcome, Outcome.Granted.class);
             return LeaseGrantResponse.newBuilder()
                     .setHeader(headers.at(granted.revision()))
@@ -107,7 +105,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> responses) {
         Request revoke = new Request(new Command.LeaseRevoke(request.getID()), RequestMetadata.requestId());
         UnaryResponses.send(
-                access.caller(replica).propose(revoke, replica::propose),
+                writes.submitDetached(access.caller(replica), revoke),
                 responses,
                 outcome -> LeaseRevokeResponse.newBuilder()
                         .setHeader(headers.at(UnaryResponses.expect(outcome, Outcome.Done.class)

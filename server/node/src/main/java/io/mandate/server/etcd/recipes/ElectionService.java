@@ -28,7 +28,7 @@ import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.ResponseTranslation;
-import io.mandate.server.etcd.call.SpaceQuota;
+import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.watch.WatchHub;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private static final String NOT_LEADER = "election: not leader";
     private static final String NO_LEADER_KEY = "\"leader\" field must be provided";
 
-    private final SpaceQuota quota;
+    private final Writes writes;
     private final PredecessorWatch predecessors;
     private final Replica replica;
     private final WatchHub hub;
@@ -58,9 +58,9 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
             WatchHub hub,
             AccessControl access,
             Headers headers,
-            SpaceQuota quota,
+            Writes writes,
             RequireLeaderStreams requireLeaderStreams) {
-        this.quota = quota;
+        this.writes = writes;
         this.predecessors = new PredecessorWatch(replica, hub);
         this.replica = replica;
         this.hub = hub;
@@ -227,7 +227,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         ObserveCall observation = new ObserveCall(
                 (ServerCallStreamObserver<LeaderResponse>) responses, replica, caller, hub, this::leaderAt, keys);
         requireLeaderStreams.add(observation);
-        new Recipes(replica, quota, caller).read(Recipes.firstCreated(keys)).whenComplete((found, failure) -> {
+        new Recipes(replica, writes, caller).read(Recipes.firstCreated(keys)).whenComplete((found, failure) -> {
             if (failure != null) {
                 observation.fail(Status.fromThrowable(Recipes.toUnknown(failure)));
             } else {
@@ -241,7 +241,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     }
 
     private Recipes recipes() {
-        return new Recipes(replica, quota, access.caller(replica));
+        return new Recipes(replica, writes, access.caller(replica));
     }
 
     private static StatusRuntimeException withoutKey(boolean hasLeader) {

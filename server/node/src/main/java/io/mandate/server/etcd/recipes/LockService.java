@@ -17,7 +17,7 @@ import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
-import io.mandate.server.etcd.call.SpaceQuota;
+import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.watch.WatchHub;
 import java.util.List;
@@ -30,15 +30,15 @@ import java.util.concurrent.CompletableFuture;
 public final class LockService extends LockGrpc.LockImplBase {
     private static final String SESSION_EXPIRED = "mutex: session is expired";
 
-    private final SpaceQuota quota;
+    private final Writes writes;
     private final Replica replica;
     private final PredecessorWatch predecessors;
     private final AccessControl access;
     private final Headers headers;
     private final WaitingCalls waiting = new WaitingCalls(WaitingCalls.MAX);
 
-    public LockService(Replica replica, WatchHub hub, AccessControl access, Headers headers, SpaceQuota quota) {
-        this.quota = quota;
+    public LockService(Replica replica, WatchHub hub, AccessControl access, Headers headers, Writes writes) {
+        this.writes = writes;
         this.replica = replica;
         this.predecessors = new PredecessorWatch(replica, hub);
         this.access = access;
@@ -149,6 +149,6 @@ public final class LockService extends LockGrpc.LockImplBase {
     }
 
     private Recipes recipes() {
-        return new Recipes(replica, quota, access.caller(replica));
+        return new Recipes(replica, writes, access.caller(replica));
     }
 }

@@ -16,8 +16,8 @@ import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.RetryingReadBarrier;
-import io.mandate.server.etcd.call.SpaceQuota;
 import io.mandate.server.etcd.call.UnaryResponses;
+import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.raft.Replica;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,14 +34,14 @@ final class Recipes {
     private static final long LEASE_MILLIS = 60_000;
 
     private final Replica replica;
-    private final SpaceQuota quota;
+    private final Writes writes;
     private final Caller caller;
     private final RetryingReadBarrier barrier;
 
-    Recipes(Replica replica, SpaceQuota quota, Caller caller) {
+    Recipes(Replica replica, Writes writes, Caller caller) {
         this.caller = caller;
         this.replica = replica;
-        this.quota = quota;
+        this.writes = writes;
         this.barrier = new RetryingReadBarrier(replica);
     }
 
@@ -56,19 +56,19 @@ final class Recipes {
         }
         long newLeaseId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         return expect(
-                        caller.propose(Request.of(new Command.LeaseGrant(newLeaseId, LEASE_MILLIS)), quota::propose),
+                        writes.submitDetached(caller, Request.of(new Command.LeaseGrant(newLeaseId, LEASE_MILLIS))),
                         Outcome.Granted.class)
                 .thenApply(Outcome.Granted::leaseId);
     }
 
     /** Proposes a transaction that creates or changes a key; a refusal fails the future with etcd's text. */
     CompletableFuture<Outcome.Decided> write(TxnOperation.Txn txn) {
-        return expect(caller.propose(Request.of(txn), quota::propose), Outcome.Decided.class);
+        return expect(writes.submitDetached(caller, Request.of(txn)), Outcome.Decided.class);
     }
 
     /** Proposes a command that only deletes; a refusal fails the future with etcd's text. */
     <O extends Outcome> CompletableFuture<O> delete(Command command, Class<O> expected) {
-        return expect(caller.propose(Request.of(command), replica::propose), expected);
+        return expect(writes.submitDetached(caller, Request.of(command)), expected);
     }
 
     /** Takes the key of a caller that has gone out of the queue, also if its token has ended meanwhile. */
