@@ -13,6 +13,9 @@ import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
+import io.mandate.server.metrics.EtcdMetrics;
+import io.mandate.server.metrics.JvmMetrics;
+import io.mandate.server.metrics.ProcessMetrics;
 import io.mandate.server.migration.Migration;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftHost;
@@ -66,9 +69,9 @@ public final class Node implements AutoCloseable {
     private Node(NodeOptions options, OpenParts parts) throws IOException {
         this.options = options;
         this.parts = parts;
-        TextMetrics etcdMetrics = new TextMetrics();
-        Refusals refusals = new Refusals(etcdMetrics);
-        NodeTls tls = new NodeTls(options, parts, etcdMetrics);
+        TextMetrics metrics = new TextMetrics();
+        Refusals refusals = new Refusals(metrics);
+        NodeTls tls = new NodeTls(options, parts, metrics);
         List<ClientPort.Address> addresses = tls.openForClients();
         RaftHost host = openHost(tls.openForPeers());
         List<EtcdApi.Group> groups = host.replicas().stream().map(this::group).toList();
@@ -84,20 +87,20 @@ public final class Node implements AutoCloseable {
                 options.auth(),
                 refusals,
                 scheduler));
-        NodeMetrics metrics = parts.add(new NodeMetrics(host));
-        EtcdMetrics.addTo(etcdMetrics, host, groups, api);
+        parts.add(new JvmMetrics(metrics));
+        ProcessMetrics.addTo(metrics);
+        EtcdMetrics.addTo(metrics, host, groups, api);
         host.failure().thenAccept(failure::complete);
         host.removal().thenAccept(removal::complete);
         startWorkers(groups);
         if (options.backups() != null) {
-            ready.thenRun(parts.add(new ScheduledBackups(options.backups(), host.replicas(), etcdMetrics))::start);
+            ready.thenRun(parts.add(new ScheduledBackups(options.backups(), host.replicas(), metrics))::start);
         }
         host.start();
         ClientPort.Content content = new ClientPort.Content(
                 api.services(),
                 host.replicas(),
-                metrics.registry(),
-                etcdMetrics,
+                metrics,
                 api.messageBytesMax(),
                 EtcdApiOptions.ETCD_VERSION,
                 version(),

@@ -99,6 +99,12 @@ class EtcdMetricsTest {
                             "# TYPE etcd_server_proposals_applied_total gauge")
                     .anyMatch(line -> line.matches("etcd_disk_wal_fsync_duration_seconds_count [1-9]\\d*"))
                     .anyMatch(line -> line.matches("etcd_server_id\\{server_id=\"[0-9a-f]+\"} 1"));
+            assertThat(metrics.lines()
+                            .filter(line -> line.startsWith("# TYPE "))
+                            .map(line -> line.split(" ", -1)[2]))
+                    .as("Prometheus refuses a page that has a family twice")
+                    .contains("process_start_time_seconds")
+                    .doesNotHaveDuplicates();
         }
     }
 }

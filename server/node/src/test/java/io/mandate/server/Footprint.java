@@ -2,7 +2,6 @@ package io.mandate.server;
 
 import static io.mandate.server.Eventually.eventually;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.mandate.server;
 
 import static io.mandate.server.Eventually.eventually;
 
-
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;

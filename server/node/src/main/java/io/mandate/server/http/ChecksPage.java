@@ -1,14 +1,16 @@
 package io.mandate.server.http;
 
+import io.mandate.server.meter.Labels;
+import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.Replica;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
@@ -19,31 +21,32 @@ import java.util.function.Supplier;
 final class ChecksPage implements Page {
     private final String type;
     private final Map<String, Supplier<CompletableFuture<String>>> checks;
-    private final MeterRegistry registry;
+    private final TextMetrics metrics;
+    private final Map<Labels, LongAdder> counts = new ConcurrentHashMap<>();
 
-    private ChecksPage(String type, Map<String, Supplier<CompletableFuture<String>>> checks, MeterRegistry registry) {
+    private ChecksPage(String type, Map<String, Supplier<CompletableFuture<String>>> checks, TextMetrics metrics) {
         this.type = type;
         this.checks = new LinkedHashMap<>(checks);
-        this.registry = registry;
+        this.metrics = metrics;
     }
 
     /** Liveness: this node can read its data, those of every group. Unreachable peers are no reason to restart it. */
-    static ChecksPage livez(List<? extends Replica> replicas, MeterRegistry registry) {
+    static ChecksPage livez(List<? extends Replica> replicas, TextMetrics metrics) {
         return new ChecksPage(
                 "livez",
                 Map.of("serializable_read", () -> HealthChecks.forAllGroups(replicas, HealthChecks::localRead)),
-                registry);
+                metrics);
     }
 
     /** Readiness: the node reaches a majority, and its data are not corrupt. */
-    static ChecksPage readyz(List<? extends Replica> replicas, MeterRegistry registry) {
+    static ChecksPage readyz(List<? extends Replica> replicas, TextMetrics metrics) {
         Map<String, Supplier<CompletableFuture<String>>> checks = new LinkedHashMap<>();
         checks.put("data_corruption", () -> HealthChecks.forAllGroups(replicas, HealthChecks::noCorruption));
         checks.put("serializable_read", () -> HealthChecks.forAllGroups(replicas, HealthChecks::localRead));
         checks.put("linearizable_read", () -> HealthChecks.forAllGroups(replicas, HealthChecks::linearizableRead));
         // Every member votes, so none is a learner; the check exists for probes that name it.
         checks.put("non_learner", () -> CompletableFuture.completedFuture(HealthChecks.OK));
-        return new ChecksPage("readyz", checks, registry);
+        return new ChecksPage("readyz", checks, metrics);
     }
 
     /** This page and the pages of its checks, by path. */
@@ -76,7 +79,13 @@ final class ChecksPage implements Page {
 
     private String line(String name, String failure) {
         String status = failure.isEmpty() ? "success" : "error";
-        registry.counter("etcd.server.healthchecks", Tags.of("type", type, "name", name, "status", status))
+        Labels labels = Labels.of("name", name).and("status", status).and("type", type);
+        counts.computeIfAbsent(
+                        labels,
+                        unseen -> metrics.counter(
+                                "etcd_server_healthchecks_total",
+                                "Results of the checks of /livez and /readyz.",
+                                labels))
                 .increment();
         return failure.isEmpty() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + failure + "\n";
     }

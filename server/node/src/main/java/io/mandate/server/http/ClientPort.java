@@ -10,7 +10,6 @@ import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.tls.PortTls;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -66,8 +65,7 @@ public final class ClientPort implements AutoCloseable {
      * The services, metrics and versions that the port serves.
      *
      * @param replicas the replicas of all groups, indexed by their numbers
-     * @param metrics the metrics with the names that the library gives
-     * @param etcdMetrics the metrics with etcd's names; the port adds its own to them
+     * @param metrics the node's metrics; the port adds its own to them
      * @param messageBytesMax the largest gRPC message accepted
      * @param etcdVersion the version of etcd that is reported to clients
      * @param ownVersion the version of Mandate
@@ -76,8 +74,7 @@ public final class ClientPort implements AutoCloseable {
     public record Content(
             List<ServerServiceDefinition> services,
             List<? extends Replica> replicas,
-            PrometheusMeterRegistry metrics,
-            TextMetrics etcdMetrics,
+            TextMetrics metrics,
             int messageBytesMax,
             String etcdVersion,
             String ownVersion,
@@ -178,13 +175,13 @@ public final class ClientPort implements AutoCloseable {
         version.addProperty("etcdcluster", content.etcdVersion().replaceFirst("\\.\\d+$", ".0"));
         version.addProperty("mandate", content.ownVersion());
         pages.put("/version", Page.of(Page.Response.json(200, version)));
-        pages.put("/health", new HealthPage(content.replicas(), content.etcdMetrics()));
+        pages.put("/health", new HealthPage(content.replicas(), content.metrics()));
         pages.put(
                 "/metrics",
                 query -> CompletableFuture.completedFuture(new Page.Response(
                         200,
                         "text/plain; version=0.0.4; charset=utf-8",
-                        content.metrics().scrape() + content.etcdMetrics().text())));
+                        content.metrics().text())));
         pages.putAll(ChecksPage.livez(content.replicas(), content.metrics()).pages());
         pages.putAll(ChecksPage.readyz(content.replicas(), content.metrics()).pages());
         return pages;

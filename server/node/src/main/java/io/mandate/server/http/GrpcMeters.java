@@ -8,10 +8,9 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.mandate.server.meter.GoNames;
+import io.mandate.server.meter.Labels;
 import io.mandate.server.meter.Refusals;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
+import io.mandate.server.meter.TextMetrics;
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -32,39 +31,35 @@ final class GrpcMeters extends ServerStreamTracer.Factory {
     private static final ServerStreamTracer UNCOUNTED = new ServerStreamTracer() {};
 
     private final Map<String, MethodMeters> methods = new HashMap<>();
-    private final LongAdder receivedBytes = new LongAdder();
-    private final LongAdder sentBytes = new LongAdder();
+    private final LongAdder receivedBytes;
+    private final LongAdder sentBytes;
 
     private final Refusals refusals;
 
-    GrpcMeters(List<ServerServiceDefinition> services, MeterRegistry registry, Refusals refusals) {
+    GrpcMeters(List<ServerServiceDefinition> services, TextMetrics metrics, Refusals refusals) {
         this.refusals = refusals;
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
-                methods.put(descriptor.getFullMethodName(), new MethodMeters(tags(descriptor), registry));
+                methods.put(descriptor.getFullMethodName(), new MethodMeters(descriptor, metrics));
             }
         }
-        count(registry, "etcd.network.client.grpc.received.bytes", Tags.empty(), receivedBytes);
-        count(registry, "etcd.network.client.grpc.sent.bytes", Tags.empty(), sentBytes);
+        receivedBytes = metrics.counter(
+                "etcd_network_client_grpc_received_bytes_total", "Bytes of clients' requests.", Labels.NONE);
+        sentBytes = metrics.counter(
+                "etcd_network_client_grpc_sent_bytes_total", "Bytes of responses to clients.", Labels.NONE);
     }
 
-    private static LongAdder count(MeterRegistry registry, String name, Tags tags, LongAdder count) {
-        FunctionCounter.builder(name, count, LongAdder::doubleValue).tags(tags).register(registry);
-        return count;
-    }
-
-    private static Tags tags(MethodDescriptor<?, ?> method) {
+    private static Labels labels(Labels first, MethodDescriptor<?, ?> method) {
         String type = switch (method.getType()) {
             case UNARY, UNKNOWN -> "unary";
             case CLIENT_STREAMING -> "client_stream";
             case SERVER_STREAMING -> "server_stream";
             case BIDI_STREAMING -> "bidi_stream";
         };
-        return Tags.of(
-                "grpc_type", type,
-                "grpc_service", String.valueOf(method.getServiceName()),
-                "grpc_method", String.valueOf(method.getBareMethodName()));
+        return first.and("grpc_method", String.valueOf(method.getBareMethodName()))
+                .and("grpc_service", String.valueOf(method.getServiceName()))
+                .and("grpc_type", type);
     }
 
     @Override
@@ -122,19 +117,20 @@ final class GrpcMeters extends ServerStreamTracer.Factory {
 
     /** The counters of one method. */
     private static final class MethodMeters {
-        private final Tags tags;
-        private final MeterRegistry registry;
+        private final MethodDescriptor<?, ?> method;
+        private final TextMetrics metrics;
         private final LongAdder started;
         private final LongAdder received;
         private final LongAdder sent;
         private final Map<Status.Code, LongAdder> handled = new ConcurrentHashMap<>();
 
-        MethodMeters(Tags tags, MeterRegistry registry) {
-            this.tags = tags;
-            this.registry = registry;
-            this.started = count(registry, "grpc.server.started", tags, new LongAdder());
-            this.received = count(registry, "grpc.server.msg.received", tags, new LongAdder());
-            this.sent = count(registry, "grpc.server.msg.sent", tags, new LongAdder());
+        MethodMeters(MethodDescriptor<?, ?> method, TextMetrics metrics) {
+            this.method = method;
+            this.metrics = metrics;
+            Labels labels = labels(Labels.NONE, method);
+            this.started = metrics.counter("grpc_server_started_total", "Calls begun.", labels);
+            this.received = metrics.counter("grpc_server_msg_received_total", "Messages received.", labels);
+            this.sent = metrics.counter("grpc_server_msg_sent_total", "Messages sent.", labels);
         }
 
         /**
@@ -147,11 +143,10 @@ final class GrpcMeters extends ServerStreamTracer.Factory {
                     ? known
                     : handled.computeIfAbsent(
                             code,
-                            unseen -> count(
-                                    registry,
-                                    "grpc.server.handled",
-                                    tags.and("grpc_code", GoNames.of(unseen.name())),
-                                    new LongAdder()));
+                            unseen -> metrics.counter(
+                                    "grpc_server_handled_total",
+                                    "Calls ended, by their status.",
+                                    labels(Labels.of("grpc_code", GoNames.of(code.name())), method)));
         }
     }
 }

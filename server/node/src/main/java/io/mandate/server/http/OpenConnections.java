@@ -1,8 +1,7 @@
 package io.mandate.server.http;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
+import io.mandate.server.meter.Labels;
+import io.mandate.server.meter.TextMetrics;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.Set;
@@ -15,13 +14,13 @@ final class OpenConnections {
     private final int max;
     private final AtomicInteger count = new AtomicInteger();
     private final Set<Channel> open = ConcurrentHashMap.newKeySet();
-    private final LongAdder refused = new LongAdder();
+    private final LongAdder refused;
 
-    OpenConnections(int max, MeterRegistry registry) {
+    OpenConnections(int max, TextMetrics metrics) {
         this.max = max;
-        Gauge.builder("mandate.client.connections", count, AtomicInteger::get).register(registry);
-        FunctionCounter.builder("mandate.client.connections.refused", refused, LongAdder::doubleValue)
-                .register(registry);
+        metrics.gauge("mandate_client_connections", "Open connections of clients.", Labels.NONE, count::get);
+        this.refused = metrics.counter(
+                "mandate_client_connections_refused_total", "Connections beyond the limit.", Labels.NONE);
     }
 
     /** Adds the connection until it closes; false if the limit is reached. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
@@ -18,7 +19,8 @@ public final class TextMetrics {
     private enum Type {
         COUNTER,
         GAUGE,
-        HISTOGRAM
+        HISTOGRAM,
+        SUMMARY
     }
 
     private interface Series {
@@ -32,6 +34,21 @@ public final class TextMetrics {
     /** Adds a counter. A NaN value is omitted. */
     public void counter(String name, String help, Labels labels, DoubleSupplier value) {
         add(Type.COUNTER, name, help, number(labels, value));
+    }
+
+    /** Adds a counter that begins at 0, and returns it. */
+    public LongAdder counter(String name, String help, Labels labels) {
+        LongAdder count = new LongAdder();
+        counter(name, help, labels, count::doubleValue);
+        return count;
+    }
+
+    /** Adds a summary, with its recent maximum as a gauge whose name ends in {@code _max}, and returns it. */
+    public Summary summary(String name, String help, Labels labels) {
+        Summary summary = new Summary(System::nanoTime);
+        add(Type.SUMMARY, name, help, (text, family) -> summary.append(text, family, labels));
+        gauge(name + "_max", help, labels, summary::recentMax);
+        return summary;
     }
 
     /** Adds a gauge. A NaN value is omitted. */

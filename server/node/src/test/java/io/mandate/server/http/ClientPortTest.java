@@ -187,7 +187,6 @@ class ClientPortTest {
         ClientPort.Content content = new ClientPort.Content(
                 List.of(),
                 List.of(port.replica),
-                port.metrics,
                 new TextMetrics(),
                 PortFixture.MESSAGE_BYTES_MAX,
                 "3.5.30",

@@ -48,13 +48,13 @@ class GrpcMetersTest {
         PortFixture.kv(channel).range(PortFixture.range("b"));
         assertThatThrownBy(() -> PortFixture.kv(channel).put(PutRequest.getDefaultInstance()))
                 .isInstanceOf(StatusRuntimeException.class);
-        awaitMetric("grpc_server_started_total" + RANGE + "2.0");
-        awaitMetric("grpc_server_msg_received_total" + RANGE + "2.0");
-        awaitMetric("grpc_server_msg_sent_total" + RANGE + "2.0");
+        awaitMetric("grpc_server_started_total" + RANGE + "2\n");
+        awaitMetric("grpc_server_msg_received_total" + RANGE + "2\n");
+        awaitMetric("grpc_server_msg_sent_total" + RANGE + "2\n");
         awaitMetric("grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Range\",grpc_service=\"etcdserverpb.KV\","
-                + "grpc_type=\"unary\"} 2.0");
+                + "grpc_type=\"unary\"} 2\n");
         awaitMetric("grpc_server_handled_total{grpc_code=\"NotFound\",grpc_method=\"Put\","
-                + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 1.0");
+                + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 1\n");
     }
 
     @Test
@@ -65,7 +65,7 @@ class GrpcMetersTest {
         port.nextStream();
         watch.cancel("enough", null);
         awaitMetric("grpc_server_handled_total{grpc_code=\"Canceled\",grpc_method=\"Watch\","
-                + "grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"} 1.0");
+                + "grpc_service=\"etcdserverpb.Watch\",grpc_type=\"bidi_stream\"} 1\n");
     }
 
     private static StreamObserver<WatchResponse> discarding() {
@@ -85,8 +85,8 @@ class GrpcMetersTest {
     void bytesOfMessagesAreCounted() throws Exception {
         RangeRequest request = PortFixture.range("a");
         int responseBytes = PortFixture.kv(port.channel()).range(request).getSerializedSize();
-        awaitMetric("etcd_network_client_grpc_received_bytes_total " + (double) request.getSerializedSize());
-        awaitMetric("etcd_network_client_grpc_sent_bytes_total " + (double) responseBytes);
+        awaitMetric("etcd_network_client_grpc_received_bytes_total " + request.getSerializedSize() + "\n");
+        awaitMetric("etcd_network_client_grpc_sent_bytes_total " + responseBytes + "\n");
     }
 
     /** Otherwise each name that a client makes up would be a time series. */

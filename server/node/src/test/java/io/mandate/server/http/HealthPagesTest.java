@@ -99,9 +99,9 @@ class HealthPagesTest {
         assertThat(port.get("/metrics").body())
                 .contains(
                         "etcd_server_healthchecks_total"
-                                + "{name=\"data_corruption\",status=\"success\",type=\"readyz\"} 1.0",
+                                + "{name=\"data_corruption\",status=\"success\",type=\"readyz\"} 1\n",
                         "etcd_server_healthchecks_total"
-                                + "{name=\"data_corruption\",status=\"error\",type=\"readyz\"} 1.0");
+                                + "{name=\"data_corruption\",status=\"error\",type=\"readyz\"} 1\n");
     }
 
     @Test

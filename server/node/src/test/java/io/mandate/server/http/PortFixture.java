@@ -2,7 +2,6 @@ package io.mandate.server.http;
 
 import static io.mandate.server.Eventually.eventually;
 
-
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -20,8 +19,6 @@ import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,7 +44,6 @@ final class PortFixture implements AutoCloseable {
     /** The replicas of all groups; more than one on request. */
     final List<HealthyReplica> replicas = new ArrayList<>(List.of(replica));
 
-    final PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     /** The calls that the services received, in order. */
     final List<String> calls = new CopyOnWriteArrayList<>();
     /** The open streams. */
@@ -56,7 +52,7 @@ final class PortFixture implements AutoCloseable {
     /** The deletions, which wait for their responses. */
     final BlockingQueue<StreamObserver<DeleteRangeResponse>> deletions = new LinkedBlockingQueue<>();
 
-    final TextMetrics textMetrics = new TextMetrics();
+    final TextMetrics metrics = new TextMetrics();
     final ClientPort port;
     private final List<Runnable> clients = new ArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
@@ -83,17 +79,16 @@ final class PortFixture implements AutoCloseable {
                         List.of(new CountingKv().bindService(), new IdleWatch().bindService()),
                         replicas,
                         metrics,
-                        textMetrics,
                         MESSAGE_BYTES_MAX,
                         "3.5.30",
                         "1.2.3",
                         origins,
-                        new Refusals(textMetrics)),
+                        new Refusals(metrics)),
                 limits);
     }
 
     void awaitRefusal(String reason) {
-        eventually("one refusal", textMetrics::text, text -> text.contains("{reason=\"" + reason + "\"} 1"));
+        eventually("one refusal", metrics::text, text -> text.contains("{reason=\"" + reason + "\"} 1"));
     }
 
     InetSocketAddress address() {
@@ -149,7 +144,6 @@ final class PortFixture implements AutoCloseable {
     public void close() {
         clients.forEach(Runnable::run);
         port.close();
-        metrics.close();
     }
 
     private final class CountingKv extends KVGrpc.KVImplBase {

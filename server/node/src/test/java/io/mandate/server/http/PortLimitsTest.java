@@ -37,13 +37,13 @@ class PortLimitsTest {
 
             assertThat(port.connect().rest()).isIn("", "!");
             assertThat(first.get("/metrics").response())
-                    .contains("mandate_client_connections 2.0", "mandate_client_connections_refused_total 1.0");
+                    .contains("mandate_client_connections 2\n", "mandate_client_connections_refused_total 1\n");
 
             second.send("GET /version HTTP/1.1\r\nConnection: close\r\n\r\n").rest();
             eventually(
                     "the count of one connection",
                     () -> first.get("/metrics").response(),
-                    metrics -> metrics.contains("mandate_client_connections 1.0"));
+                    metrics -> metrics.contains("mandate_client_connections 1\n"));
             assertThat(port.connect().get("/version").response()).startsWith("HTTP/1.1 200 OK");
         }
     }
@@ -68,8 +68,7 @@ class PortLimitsTest {
                     .isEmpty();
             assertThat(http.get("/version").response()).startsWith("HTTP/1.1 200 OK");
             PortFixture.kv(channel).range(PortFixture.range("b"));
-            assertThat(port.metrics.get("mandate.client.connections").gauge().value())
-                    .isEqualTo(2);
+            assertThat(port.metrics.text().lines()).contains("mandate_client_connections 2");
         }
     }
 

@@ -1,4 +1,4 @@
-package io.mandate.server;
+package io.mandate.server.metrics;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Bytes;

@@ -1,4 +1,4 @@
-package io.mandate.server;
+package io.mandate.server.metrics;
 
 import io.mandate.server.etcd.EtcdApi;
 import io.mandate.server.etcd.call.EtcdApiOptions;
@@ -9,6 +9,7 @@ import io.mandate.server.raft.ApplyMeters;
 import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftHost;
+import io.mandate.server.raft.transport.TransportMeters;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -18,18 +19,19 @@ import java.util.stream.Collectors;
  * {@code docs/server/etcd-compatibility.md} lists those that are missing, with the reasons; a test compares both with
  * an etcd.
  */
-final class EtcdMetrics {
+public final class EtcdMetrics {
     private final TextMetrics metrics;
 
     private EtcdMetrics(TextMetrics metrics) {
         this.metrics = metrics;
     }
 
-    static void addTo(TextMetrics metrics, RaftHost host, List<EtcdApi.Group> groups, EtcdApi api) {
+    public static void addTo(TextMetrics metrics, RaftHost host, List<EtcdApi.Group> groups, EtcdApi api) {
         EtcdMetrics etcd = new EtcdMetrics(metrics);
         metrics.counter("mandate_audit_dropped_total", "Lines that the audit log could not take.", Labels.NONE, () ->
                 (double) api.auditLinesDropped());
         etcd.addServer(host);
+        etcd.addPeers(host.transportMeters());
         metrics.gauge(
                 "mandate_elections",
                 "Elections, locks and partitions that have a candidate, as counted after an earlier scrape.",
@@ -45,7 +47,18 @@ final class EtcdMetrics {
             etcd.addLeases(replica, groups.get(number), labels);
             etcd.addOwn(replica, labels);
         }
-        ProcessMetrics.addTo(etcd.metrics);
+    }
+
+    private void addPeers(TransportMeters peers) {
+        metrics.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to other nodes.", Labels.NONE, () ->
+                (double) peers.sentBytes());
+        metrics.counter("etcd_network_peer_received_bytes_total", "Bytes received from other nodes.", Labels.NONE, () ->
+                (double) peers.receivedBytes());
+        metrics.counter(
+                "etcd_network_peer_sent_failures_total",
+                "Messages to other nodes that could not be sent.",
+                Labels.NONE,
+                () -> (double) peers.failedSends());
     }
 
     private void addServer(RaftHost host) {

@@ -1,4 +1,4 @@
-package io.mandate.server;
+package io.mandate.server.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.mandate.server.meter.Labels;
@@ -16,14 +16,14 @@ import java.util.regex.Pattern;
  * Metrics of the process, with the names that all Prometheus libraries share. Those that the operating system does not
  * provide are omitted.
  */
-final class ProcessMetrics {
+public final class ProcessMetrics {
     private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+(\\d+) kB");
     private static final Pattern VIRTUAL = Pattern.compile("VmSize:\\s+(\\d+) kB");
 
     private ProcessMetrics() {}
 
-    static void addTo(TextMetrics metrics) {
-        metrics.counter("process_cpu_seconds_total", "Processor time used.", Labels.NONE, ProcessMetrics::cpuSeconds);
+    public static void addTo(TextMetrics metrics) {
+        metrics.counter("process_cpu_seconds_total", "CPU time used.", Labels.NONE, ProcessMetrics::cpuSeconds);
         metrics.gauge("process_resident_memory_bytes", "Resident memory in use.", Labels.NONE, () -> status(RESIDENT));
         metrics.gauge("process_virtual_memory_bytes", "Virtual memory in use.", Labels.NONE, () -> status(VIRTUAL));
         double startSeconds = ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3;
@@ -32,6 +32,33 @@ final class ProcessMetrics {
                 "Start time of the process, in Unix time.",
                 Labels.NONE,
                 () -> startSeconds);
+        metrics.gauge(
+                "process_uptime_seconds",
+                "Time since the start of the process.",
+                Labels.NONE,
+                () -> ManagementFactory.getRuntimeMXBean().getUptime() / 1e3);
+        metrics.counter(
+                "process_cpu_time_ns_total", "CPU time used, in nanoseconds.", Labels.NONE, () -> cpuSeconds() * 1e9);
+        metrics.gauge(
+                "process_cpu_usage",
+                "Recent share of all cores that the process used.",
+                Labels.NONE,
+                () -> unix(UnixOperatingSystemMXBean::getProcessCpuLoad));
+        metrics.gauge(
+                "system_cpu_usage",
+                "Recent share of all cores that the machine used.",
+                Labels.NONE,
+                () -> unix(UnixOperatingSystemMXBean::getCpuLoad));
+        metrics.gauge(
+                "system_cpu_count",
+                "Cores that the JVM may use.",
+                Labels.NONE,
+                Runtime.getRuntime()::availableProcessors);
+        metrics.gauge(
+                "system_load_average_1m",
+                "Load average of the last minute.",
+                Labels.NONE,
+                () -> unix(UnixOperatingSystemMXBean::getSystemLoadAverage));
         for (String name : new String[] {"process_open_fds", "os_fd_used"}) {
             metrics.gauge(
                     name,
