@@ -18,32 +18,24 @@ module io.mandate.election {
     exports io.mandate.election.guard.http;
     exports io.mandate.election.guard.jdbc;
     exports io.mandate.election.partition;
+    exports io.mandate.election.spi;
+    exports io.mandate.election.spi.retry;
     exports io.mandate.election.store;
     exports io.mandate.election.store.records;
     exports io.mandate.election.internal to
-            io.mandate.shedlock,
-            io.mandate.spring.boot,
-            io.mandate.store.etcd,
             io.mandate.testkit;
     exports io.mandate.election.internal.driver to
-            io.mandate.spring.boot,
             io.mandate.testkit;
     exports io.mandate.election.internal.http to
             io.mandate.store.azure,
             io.mandate.store.consul,
             io.mandate.store.kubernetes;
-    exports io.mandate.election.internal.queue to
-            io.mandate.store.etcd;
     exports io.mandate.election.internal.records to
             io.mandate.testkit;
     exports io.mandate.election.internal.runtime to
-            io.mandate.spring.boot,
             io.mandate.testkit;
     exports io.mandate.election.internal.store to
-            io.mandate.store.etcd,
             io.mandate.testkit;
     exports io.mandate.election.internal.time to
             io.mandate.testkit;
-    exports io.mandate.election.internal.work to
-            io.mandate.store.etcd;
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
-import io.mandate.election.internal.history.TermHistory;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionedWorkload;
+import io.mandate.election.spi.StoredElections;
 import io.mandate.store.etcd.EtcdStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -151,7 +151,8 @@ class OutputFormatsTest {
                 eventually(
                         "both terms are recorded",
                         () -> member.owned().size() == 1
-                                && !TermHistory.read(store, leadership.term().election())
+                                && !StoredElections.history(
+                                                store, leadership.term().election())
                                         .toCompletableFuture()
                                         .get()
                                         .isEmpty()

@@ -6,7 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermRecord;
 import io.mandate.election.guard.file.FileGuard;
-import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.StatusRequest;
@@ -169,6 +169,6 @@ final class LedgerDemo {
     private List<TermRecord> history(LeaseStore store, String election) throws InterruptedException {
         return waiting.answer(
                 "the history of the terms",
-                () -> TermHistory.read(store, election).toCompletableFuture());
+                () -> StoredElections.history(store, election).toCompletableFuture());
     }
 }

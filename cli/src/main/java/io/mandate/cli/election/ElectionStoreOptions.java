@@ -3,7 +3,7 @@ package io.mandate.cli.election;
 import io.mandate.cli.support.ClientLoop;
 import io.mandate.cli.support.EndpointOptions;
 import io.mandate.cli.support.SettingException;
-import io.mandate.election.internal.queue.Names;
+import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Stores;
@@ -40,7 +40,7 @@ final class ElectionStoreOptions {
             throw new SettingException("--group " + group + ": only a store of Mandate has groups; leave it away");
         }
         try {
-            Names.requireElection(election);
+            StoredElections.requireName(election);
             LeaseStore store = Stores.open(address, timeout.duration, ElectionStoreOptions.class.getClassLoader());
             return new OpenStore(store, address);
         } catch (IllegalArgumentException refused) {
@@ -52,7 +52,7 @@ final class ElectionStoreOptions {
 
         EtcdOptions options;
         try {
-            Names.requireElection(election);
+            StoredElections.requireName(election);
             EtcdOptions any = endpoints.options().withRequestTimeout(timeout.duration);
             options = group == null ? any : any.withGroup(group);
         } catch (IllegalArgumentException refused) {

@@ -5,7 +5,7 @@ import io.mandate.cli.support.Fields;
 import io.mandate.cli.support.Output;
 import io.mandate.cli.support.Table;
 import io.mandate.election.TermRecord;
-import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.spi.StoredElections;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -44,8 +44,9 @@ public final class HistoryCommand implements Callable<Integer> {
     public Integer call() throws Exception {
 
         try (OpenStore open = store.open(name)) {
-            List<TermRecord> terms =
-                    TermHistory.read(open.store(), name).toCompletableFuture().get();
+            List<TermRecord> terms = StoredElections.history(open.store(), name)
+                    .toCompletableFuture()
+                    .get();
             if (terms.isEmpty()) {
                 spec.commandLine().getErr().println("mandate: election " + name + " has no history in this store");
                 return ExitCode.NO;

@@ -3,12 +3,16 @@ package io.mandate.election;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 
-/**
- * Slots that the expression of a framework computes: see {@link io.mandate.election.internal.runtime.ScheduleAccess}.
- */
+/** Slots that the expression of a framework computes: see {@link io.mandate.election.spi.Frameworks#schedule}. */
 record ComputedSchedule(UnaryOperator<Instant> slotAfter) implements Schedule {
     @Override
     public Instant next(Instant lastSlot, Instant lastFinished) {
-        return slotAfter.apply(lastSlot);
+        Instant next = slotAfter.apply(lastSlot);
+        if (!next.isAfter(lastSlot)) {
+            // The search for missed slots would never end.
+            throw new IllegalStateException("a schedule has computed " + next + " as the slot after " + lastSlot
+                    + ": its function must return a later time");
+        }
+        return next;
     }
 }

@@ -39,6 +39,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule arrowsPointDown = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
+            .layer("spi")
+            .definedBy("io.mandate.election.spi")
             .layer("partition")
             .definedBy("io.mandate.election.partition")
             .layer("facades")
@@ -73,8 +75,12 @@ class ArchitectureTest {
             .definedBy("io.mandate.election.internal.work")
             .layer("time")
             .definedBy("io.mandate.election.internal.time")
+            .layer("retry")
+            .definedBy("io.mandate.election.spi.retry")
             .layer("values")
             .definedBy(VALUES)
+            .whereLayer("spi")
+            .mayOnlyAccessLayers("facades", "guard", "driver", "history", "plan", "queue", "store", "retry", "values")
             .whereLayer("partition")
             .mayOnlyAccessLayers(
                     "facades",
@@ -87,11 +93,12 @@ class ArchitectureTest {
                     "store",
                     "work",
                     "time",
+                    "retry",
                     "values")
             .whereLayer("facades")
             .mayOnlyAccessLayers("driver", "session", "store", "work", "values")
             .whereLayer("guard")
-            .mayOnlyAccessLayers("work", "values")
+            .mayOnlyAccessLayers("work", "retry", "values")
             .whereLayer("driver")
             .mayOnlyAccessLayers(
                     "history",
@@ -103,9 +110,10 @@ class ArchitectureTest {
                     "store",
                     "work",
                     "time",
+                    "retry",
                     "values")
             .whereLayer("history")
-            .mayOnlyAccessLayers("queue", "checked stores", "store", "work", "time", "values")
+            .mayOnlyAccessLayers("queue", "checked stores", "store", "work", "time", "retry", "values")
             .whereLayer("candidacy")
             .mayOnlyAccessLayers("session", "queue", "store", "time", "values")
             .whereLayer("session")
@@ -119,9 +127,9 @@ class ArchitectureTest {
             .whereLayer("queue")
             .mayOnlyAccessLayers("store")
             .whereLayer("records")
-            .mayOnlyAccessLayers("checked stores", "store", "work", "time", "values")
+            .mayOnlyAccessLayers("checked stores", "store", "work", "time", "retry", "values")
             .whereLayer("checked stores")
-            .mayOnlyAccessLayers("store", "work", "time")
+            .mayOnlyAccessLayers("store", "work", "time", "retry")
             .whereLayer("http")
             .mayOnlyAccessLayers("store")
             .whereLayer("store")
@@ -129,6 +137,8 @@ class ArchitectureTest {
             .whereLayer("work")
             .mayNotAccessAnyLayer()
             .whereLayer("time")
+            .mayNotAccessAnyLayer()
+            .whereLayer("retry")
             .mayNotAccessAnyLayer()
             .whereLayer("values")
             .mayNotAccessAnyLayer();

@@ -1,7 +1,7 @@
 package io.mandate.election.guard;
 
 import io.mandate.election.Term;
-import io.mandate.election.internal.work.FailureText;
+import io.mandate.election.spi.retry.Causes;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +42,6 @@ public class GuardException extends RuntimeException {
             term.requireValid(Duration.ZERO);
             return nothingWritten(resource, "the thread was interrupted", failure);
         }
-        return nothingWritten(resource, FailureText.of(failure), failure);
+        return nothingWritten(resource, Causes.describe(failure), failure);
     }
 }

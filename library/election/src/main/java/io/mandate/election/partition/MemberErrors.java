@@ -1,6 +1,6 @@
 package io.mandate.election.partition;
 
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class MemberErrors {
 
     /** Logs why a request failed, unless the store failed: that happens, and the request is sent again. */
     void logUnlessStoreFailed(String event, Throwable failure) {
-        Throwable cause = CompletionFailure.causeOf(failure);
+        Throwable cause = Causes.unwrap(failure);
         if (!(cause instanceof StoreException)) {
             log(event, cause);
         }

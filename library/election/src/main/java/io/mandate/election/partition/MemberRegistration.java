@@ -3,11 +3,12 @@ package io.mandate.election.partition;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.internal.queue.ElectionQueue;
-import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +29,7 @@ final class MemberRegistration {
         void unregistered();
     }
 
-    private static final Backoff RETRIES = new Backoff(200_000_000, 2_000_000_000);
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(200), Duration.ofSeconds(2));
 
     private final LeaseStore store;
     private final Scheduler loop;
@@ -127,7 +128,7 @@ final class MemberRegistration {
                         errors.logUnlessStoreFailed("registration-failed", failure);
                     }
                     if (led == leadership && !Boolean.TRUE.equals(done)) {
-                        loop.schedule(RETRIES.delayNanos(failuresInARow++, random), this::write);
+                        loop.schedule(RETRIES.pause(failuresInARow++, random).toNanos(), this::write);
                         return;
                     }
                     failuresInARow = 0;

@@ -4,8 +4,8 @@ import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.Term;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
 import io.mandate.election.internal.work.WorkThreads;
+import io.mandate.election.spi.retry.Causes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -95,7 +95,7 @@ final class PartitionElections {
     private void released(int partition, @Nullable Throwable failure) {
         elections.remove(partition);
         boolean early = !resigned.remove(partition);
-        Throwable cause = failure == null ? null : CompletionFailure.causeOf(failure);
+        Throwable cause = failure == null ? null : Causes.unwrap(failure);
         if (early && cause != null && !(cause instanceof CancellationException)) {
             LOG.error(
                     "partition-work-failed workload={} partition={}",

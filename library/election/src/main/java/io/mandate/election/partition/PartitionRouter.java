@@ -4,12 +4,13 @@ import io.mandate.election.internal.driver.Participant;
 import io.mandate.election.internal.driver.RuntimeDriver;
 import io.mandate.election.internal.plan.PartitionHash;
 import io.mandate.election.internal.queue.ElectionQueue;
-import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ public final class PartitionRouter implements AutoCloseable {
     /** In a store whose watches do not cover the directories of the partitions. */
     private static final long POLL_NANOS_OF_EMULATED_LEASES = 2_000_000_000L;
 
-    private static final Backoff RETRIES = new Backoff(200_000_000, 2_000_000_000);
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(200), Duration.ofSeconds(2));
 
     private final LeaseStore store;
     private final WorkloadKeys keys;
@@ -136,7 +137,7 @@ public final class PartitionRouter implements AutoCloseable {
             } else {
                 failed.run();
                 // No change and no poll cuts the pause short.
-                loop.schedule(RETRIES.delayNanos(failuresInARow++, random), () -> {
+                loop.schedule(RETRIES.pause(failuresInARow++, random).toNanos(), () -> {
                     reading = false;
                     readNext();
                 });

@@ -1,7 +1,8 @@
 package io.mandate.shedlock;
 
 import io.mandate.election.Term;
-import io.mandate.election.TermEnd;
+import io.mandate.election.spi.TimedLock;
+import io.mandate.election.spi.TimedLockException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.support.LockException;
 
 /**
  * A lock of ShedLock that has a term. After {@link #extend} has succeeded, use the lock that it returned. Thread-safe.
@@ -20,26 +22,24 @@ public final class FencedLock implements SimpleLock {
 
     private static final ThreadLocal<Deque<Term>> OF_THREAD = ThreadLocal.withInitial(LinkedBlockingDeque::new);
 
-    private final LockKey key;
-    private final LockTerm state;
+    private final TimedLock lock;
     private final LockConfiguration configuration;
     private final Deque<Term> ofAcquirer;
     private final AtomicBoolean used = new AtomicBoolean();
 
-    private FencedLock(LockKey key, LockTerm state, LockConfiguration configuration, Deque<Term> ofAcquirer) {
-        this.key = key;
-        this.state = state;
+    private FencedLock(TimedLock lock, LockConfiguration configuration, Deque<Term> ofAcquirer) {
+        this.lock = lock;
         this.configuration = configuration;
         this.ofAcquirer = ofAcquirer;
     }
 
-    static FencedLock begin(LockKey key, LockTerm state, LockConfiguration configuration) {
+    static FencedLock begin(TimedLock lock, LockConfiguration configuration) {
         Deque<Term> terms = OF_THREAD.get();
         if (terms.size() >= NESTED_MAX) {
             terms.pollFirst();
         }
-        terms.addLast(state.term());
-        return new FencedLock(key, state, configuration, terms);
+        terms.addLast(lock.term());
+        return new FencedLock(lock, configuration, terms);
     }
 
     static Term innermostTerm() {
@@ -54,7 +54,7 @@ public final class FencedLock implements SimpleLock {
 
     /** The term, for guards: the same through all extensions. Its deadline is the end of {@code lockAtMostFor}. */
     public Term term() {
-        return state.term();
+        return lock.term();
     }
 
     /** Also after an extension that has failed. Never affects a later holder of the lock. */
@@ -62,8 +62,11 @@ public final class FencedLock implements SimpleLock {
     public void unlock() {
         use();
         ofAcquirer.removeLastOccurrence(term());
-        state.end(TermEnd.RESIGNED);
-        key.release(configuration.getLockAtLeastUntil());
+        try {
+            lock.release(configuration.getLockAtLeastUntil());
+        } catch (TimedLockException failed) {
+            throw translated(failed);
+        }
     }
 
     @Override
@@ -73,27 +76,17 @@ public final class FencedLock implements SimpleLock {
         use();
         boolean extended = false;
         try {
-            extended = moveTo(LockTerm.Expiry.at(next.getLockAtMostUntil()));
+            extended = lock.moveEnd(next.getLockAtMostUntil());
+        } catch (TimedLockException failed) {
+            throw translated(failed);
         } finally {
             used.set(extended);
         }
-        return extended ? Optional.of(new FencedLock(key, state, next, ofAcquirer)) : Optional.empty();
+        return extended ? Optional.of(new FencedLock(lock, next, ofAcquirer)) : Optional.empty();
     }
 
-    private boolean moveTo(LockTerm.Expiry expiry) {
-        if (state.remaining().isZero()) {
-            return false;
-        }
-        if (expiry.wallTime().isBefore(state.deadline())) {
-            // The write may take effect without an answer.
-            state.moveTo(expiry);
-        }
-        if (key.moveEnd(expiry.wallTime(), state.deadline())) {
-            state.moveTo(expiry);
-        } else {
-            state.superseded();
-        }
-        return !state.remaining().isZero();
+    static LockException translated(TimedLockException failed) {
+        return new LockException(failed.getMessage(), failed.getCause());
     }
 
     private void use() {

@@ -1,13 +1,17 @@
 package io.mandate.shedlock;
 
 import io.mandate.election.Term;
+import io.mandate.election.spi.TimedLockException;
+import io.mandate.election.spi.TimedLocks;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.util.Optional;
+import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import net.javacrumbs.shedlock.support.Utils;
 
 /**
  * ShedLock's locks on any store, each with a fencing token.
@@ -30,9 +34,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     /** As long as a provider on HikariCP waits for a connection by default. */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
-    private final LeaseStore store;
-    private final Retries retries;
-    private final Sweeps sweeps;
+    private final TimedLocks locks;
 
     /**
      * A provider on a store, which the caller closes.
@@ -44,13 +46,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     }
 
     MandateLockProvider(LeaseStore store, Duration retryTimeout) {
-        if (!store.guarantees().creationsGrow()) {
-            throw new IllegalArgumentException(
-                    store.guarantees().store() + " cannot give growing fencing tokens: use another store");
-        }
-        this.store = store;
-        this.retries = new Retries(store, retryTimeout);
-        this.sweeps = new Sweeps(store);
+        this.locks = TimedLocks.on(store, "shedlock", Utils.getHostname(), ClockProvider::now, retryTimeout);
     }
 
     /**
@@ -71,12 +67,11 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
-        LockKey key = new LockKey(store, configuration.getName(), retries, sweeps);
-        LockTerm.Expiry expiry = LockTerm.Expiry.at(configuration.getLockAtMostUntil());
-        if (!key.acquire(expiry.wallTime())) {
-            return Optional.empty();
+        try {
+            return locks.tryAcquire(configuration.getName(), configuration.getLockAtMostUntil())
+                    .map(lock -> FencedLock.begin(lock, configuration));
+        } catch (TimedLockException failed) {
+            throw FencedLock.translated(failed);
         }
-        return Optional.of(
-                FencedLock.begin(key, new LockTerm(configuration.getName(), key.token(), expiry), configuration));
     }
 }

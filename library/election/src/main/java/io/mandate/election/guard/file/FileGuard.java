@@ -6,8 +6,8 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.GuardedWrite;
-import io.mandate.election.internal.work.FailureText;
-import io.mandate.election.internal.work.NestedWrites;
+import io.mandate.election.guard.NestedWrites;
+import io.mandate.election.spi.retry.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,7 +185,7 @@ public final class FileGuard implements Guard<FileDraft> {
         try {
             return Optional.ofNullable(directory.newest().shown());
         } catch (IOException failed) {
-            throw new GuardException(path + " could not be read: " + FailureText.of(failed), failed);
+            throw new GuardException(path + " could not be read: " + Causes.describe(failed), failed);
         }
     }
 

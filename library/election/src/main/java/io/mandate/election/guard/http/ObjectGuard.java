@@ -5,7 +5,7 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.GuardedWrite;
-import io.mandate.election.internal.work.NestedWrites;
+import io.mandate.election.guard.NestedWrites;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.security.SecureRandom;

@@ -1,7 +1,7 @@
 package io.mandate.election.guard.http;
 
 import io.mandate.election.guard.GuardException;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URLDecoder;
@@ -91,7 +91,7 @@ final class ObjectWire {
     }
 
     private Reply lost(ObjectRequest request, Throwable failure) {
-        Throwable cause = CompletionFailure.causeOf(failure);
+        Throwable cause = Causes.unwrap(failure);
         boolean neverConnected = cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException;
         // With this set the JDK sends a PUT again by itself, so that a refused connection may be the second one.
         boolean sentAgain = System.getProperty("jdk.httpclient.enableAllMethodRetry") != null;

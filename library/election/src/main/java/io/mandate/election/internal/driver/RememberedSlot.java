@@ -1,13 +1,14 @@
 package io.mandate.election.internal.driver;
 
 import io.mandate.election.internal.schedule.SlotRecord;
-import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ final class RememberedSlot {
     /** Schedules with a name have another prefix, because names of elections may contain slashes. */
     private static final String PREFIX_OF_NAMED = "mandate/schedules/";
 
-    private static final Backoff RETRIES = new Backoff(100_000_000, 5_000_000_000L);
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     private final StoreLoop loop;
     private final LeaseStore store;
@@ -167,7 +168,7 @@ final class RememberedSlot {
     }
 
     private void failed(Throwable thrown, Runnable again) {
-        Throwable cause = CompletionFailure.causeOf(thrown);
+        Throwable cause = Causes.unwrap(thrown);
         boolean first = failure.isEmpty();
         failure = String.valueOf(cause.getMessage());
         if (first && cause instanceof StoreException) {
@@ -179,7 +180,7 @@ final class RememberedSlot {
     }
 
     private void tryAgain(Runnable again) {
-        long delayNanos = RETRIES.delayNanos(failures, loop.random());
+        long delayNanos = RETRIES.pause(failures, loop.random()).toNanos();
         failures++;
         retryAt = scheduler.now().plusNanos(delayNanos).wallTime();
         if (triesAgain.getAsBoolean()) {

@@ -7,9 +7,9 @@ import io.mandate.election.ScheduledWork;
 import io.mandate.election.TermEnd;
 import io.mandate.election.internal.schedule.SlotRecord;
 import io.mandate.election.internal.schedule.Slots;
-import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.InterruptibleRun;
+import io.mandate.election.spi.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,7 +29,7 @@ public final class ScheduleDriver {
     private static final Duration LOOK_MAX = Duration.ofSeconds(30);
 
     /** As {@link FailedRuns#RETRY} says. */
-    private static final Backoff RETRIES = new Backoff(1_000_000_000, 60_000_000_000L);
+    private static final Backoff RETRIES = Backoff.between(Duration.ofSeconds(1), Duration.ofSeconds(60));
 
     private enum Stage {
         /** There is no term, or it is ending. */
@@ -295,7 +295,7 @@ public final class ScheduleDriver {
         LOG.error("scheduled-run-failed {} slot={}", logFields(), claimed.slot(), thrown);
         runFailure = thrown.toString();
         Instant now = wallTime();
-        long delayNanos = RETRIES.delayNanos(failedRunsInARow, all.loop().random());
+        long delayNanos = RETRIES.pause(failedRunsInARow, all.loop().random()).toNanos();
         failedRunsInARow++;
         boolean again = failedRuns == FailedRuns.RETRY
                 && !finishing

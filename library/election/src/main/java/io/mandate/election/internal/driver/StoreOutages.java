@@ -2,7 +2,7 @@ package io.mandate.election.internal.driver;
 
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.util.EnumSet;
@@ -55,7 +55,7 @@ final class StoreOutages {
     }
 
     void failed(Throwable failure) {
-        Throwable cause = CompletionFailure.causeOf(failure);
+        Throwable cause = Causes.unwrap(failure);
         lastFailure = String.valueOf(cause.getMessage());
         failed = clocks.now();
         Kind kind = store.isClosed() ? Kind.CLOSED : cause instanceof StoreException ? Kind.NO_ANSWER : Kind.ADAPTER;

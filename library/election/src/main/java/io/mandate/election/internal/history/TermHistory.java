@@ -4,12 +4,13 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.TermRecord;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.internal.store.CheckedStore;
-import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +32,11 @@ public final class TermHistory {
     /** Most terms in a history: one value of the store holds them all. */
     public static final int LENGTH_MAX = 200;
 
-    private static final String PREFIX = "mandate/history/";
+    /** What the keys of all histories begin with. */
+    public static final String PREFIX = "mandate/history/";
+
+    private static final String SUFFIX = "/terms";
+    private static final Pattern KEY = Pattern.compile(PREFIX + "(.+)" + SUFFIX);
 
     /** Other leaders write only when leaders change, so one or two tries are enough. */
     private static final int TRIES_MAX = 5;
@@ -41,7 +48,7 @@ public final class TermHistory {
     /** The end of a term is written later, because the store then serves the next candidate. */
     private static final long END_DELAY_NANOS = 100_000_000;
 
-    private static final Backoff RETRIES = new Backoff(100_000_000, 10_000_000_000L);
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(10));
 
     private final LeaseStore store;
     private final String election;
@@ -81,8 +88,14 @@ public final class TermHistory {
     }
 
     /** Each key is in a directory of its own, so that the histories of many elections fit into one batch. */
-    private static String key(String election) {
-        return PREFIX + election + "/terms";
+    public static String key(String election) {
+        return PREFIX + election + SUFFIX;
+    }
+
+    /** The election whose history has this key; empty for any other key. */
+    public static Optional<String> electionOf(String key) {
+        Matcher history = KEY.matcher(key);
+        return history.matches() ? Optional.of(history.group(1)) : Optional.empty();
     }
 
     /**
@@ -190,7 +203,7 @@ public final class TermHistory {
         } else {
             String cause = failure == null
                     ? "others write all the time"
-                    : String.valueOf(CompletionFailure.causeOf(failure).getMessage());
+                    : String.valueOf(Causes.unwrap(failure).getMessage());
             if (failure != null || tries >= LOST_RACES_LOGGED) {
                 warnings.notWritten(election, cause);
             }
@@ -198,7 +211,7 @@ public final class TermHistory {
                 warnings.dropped(election, cause);
                 settled();
             } else {
-                pause = loop.schedule(RETRIES.delayNanos(tries - 1, random), this::write);
+                pause = loop.schedule(RETRIES.pause(tries - 1, random).toNanos(), this::write);
             }
         }
     }

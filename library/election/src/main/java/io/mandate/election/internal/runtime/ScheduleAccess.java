@@ -7,10 +7,7 @@ import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/**
- * Creates schedules from the cron expressions of frameworks. Users cannot, because slots are computed on the loop,
- * where none of their code may run (E6). Thread-safe.
- */
+/** Creates schedules from the functions of frameworks. Thread-safe. */
 public final class ScheduleAccess {
     private static final FacadeAccess<Schedule, UnaryOperator<Instant>> SCHEDULES =
             new FacadeAccess<>(ScheduleBuilder.class);

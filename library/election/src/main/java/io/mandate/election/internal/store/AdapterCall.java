@@ -1,6 +1,6 @@
 package io.mandate.election.internal.store;
 
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,7 +32,7 @@ public final class AdapterCall {
             } else {
                 answer.whenComplete((value, failure) -> {
                     if (failure != null) {
-                        checked.completeExceptionally(CompletionFailure.causeOf(failure));
+                        checked.completeExceptionally(Causes.unwrap(failure));
                     } else if (isAnswer.test(value)) {
                         checked.complete(value);
                     } else {
@@ -47,7 +47,7 @@ public final class AdapterCall {
     }
 
     private static Throwable failureFor(Object adapter, String method, Throwable thrown) {
-        Throwable cause = CompletionFailure.causeOf(thrown);
+        Throwable cause = Causes.unwrap(thrown);
         return cause instanceof StoreException || cause instanceof IllegalArgumentException
                 ? cause
                 : fault(adapter, method, "threw " + cause, cause);

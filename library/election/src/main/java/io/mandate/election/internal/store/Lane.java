@@ -1,11 +1,12 @@
 package io.mandate.election.internal.store;
 
-import io.mandate.election.internal.time.Backoff;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,6 +36,7 @@ final class Lane {
 
     private static final long TIMEOUT_NANOS_MAX = 30_000_000_000L;
     private static final long PAUSE_NANOS_MIN = 20_000_000;
+    private static final long PAUSE_NANOS_MAX = PAUSE_NANOS_MIN << 10;
 
     private final LeaseStore store;
     private final Scheduler loop;
@@ -71,7 +73,8 @@ final class Lane {
         this.loop = loop;
         this.window = window;
         this.timeoutNanosMin = timeoutNanosMin;
-        this.pauses = new Backoff(PAUSE_NANOS_MIN, Math.max(PAUSE_NANOS_MIN, timeoutNanosMin / 4));
+        long pauseNanosMax = Math.max(PAUSE_NANOS_MIN, Math.min(PAUSE_NANOS_MAX, timeoutNanosMin / 4));
+        this.pauses = Backoff.between(Duration.ofNanos(PAUSE_NANOS_MIN), Duration.ofNanos(pauseNanosMax));
         this.random = random;
         this.before = before;
         if (before != null) {
@@ -169,7 +172,7 @@ final class Lane {
         futile.forEach(item -> item.completeExceptionally(failure));
         if (!pausing) {
             pausing = true;
-            loop.schedule(pauses.delayNanos(pausesInARow++, random), () -> {
+            loop.schedule(pauses.pause(pausesInARow++, random).toNanos(), () -> {
                 pausing = false;
                 plan();
             });
@@ -200,7 +203,7 @@ final class Lane {
                         if (failure == null) {
                             answered(answers);
                         } else {
-                            failed(CompletionFailure.causeOf(failure));
+                            failed(Causes.unwrap(failure));
                         }
                     }));
         }

@@ -1,6 +1,6 @@
 package io.mandate.election.internal.store;
 
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +47,7 @@ public final class PendingAnswers {
             if (failure == null) {
                 mine.answer.complete(value);
             } else {
-                mine.answer.completeExceptionally(CompletionFailure.causeOf(failure));
+                mine.answer.completeExceptionally(Causes.unwrap(failure));
             }
         });
         return mine.answer;

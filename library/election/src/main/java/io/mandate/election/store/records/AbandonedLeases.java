@@ -2,7 +2,7 @@ package io.mandate.election.store.records;
 
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -69,7 +69,7 @@ final class AbandonedLeases {
         leases.hasEnded(leaseId).whenComplete((ended, failure) -> {
             Optional<LeaseRecord> found = leases.lastKnown(leaseId);
             if (failure != null) {
-                verdict(leaseId).completeExceptionally(CompletionFailure.causeOf(failure));
+                verdict(leaseId).completeExceptionally(Causes.unwrap(failure));
             } else if (ended || found.isEmpty()) {
                 verdict(leaseId).complete(ended);
             } else if (seemsAlive(found.get())) {

@@ -5,8 +5,8 @@ import io.mandate.election.internal.records.EmulationAccess.Parts;
 import io.mandate.election.internal.store.PendingAnswers;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.time.SystemScheduler;
-import io.mandate.election.internal.work.CompletionFailure;
 import io.mandate.election.internal.work.OwnedThreads;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseGrant;
@@ -133,7 +133,7 @@ public final class EmulatedLeases implements LeaseStore {
             if (failure == null) {
                 answer.complete(value);
             } else {
-                answer.completeExceptionally(CompletionFailure.causeOf(failure));
+                answer.completeExceptionally(Causes.unwrap(failure));
             }
         }));
         return answer;

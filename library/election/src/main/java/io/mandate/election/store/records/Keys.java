@@ -2,7 +2,7 @@ package io.mandate.election.store.records;
 
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.StoreException;
@@ -270,7 +270,7 @@ final class Keys {
             write(changes).whenComplete((written, failure) -> {
                 if (failure != null) {
                     refusals = 0;
-                    changes.forEach(change -> change.answer.completeExceptionally(CompletionFailure.causeOf(failure)));
+                    changes.forEach(change -> change.answer.completeExceptionally(Causes.unwrap(failure)));
                     begin();
                 } else if (written) {
                     refusals = 0;

@@ -4,7 +4,7 @@ import io.mandate.election.internal.store.Latency;
 import io.mandate.election.internal.store.SendWindow;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
@@ -113,7 +113,7 @@ final class Records {
                 if (failure == null) {
                     write.answer.complete(version);
                 } else {
-                    write.answer.completeExceptionally(CompletionFailure.causeOf(failure));
+                    write.answer.completeExceptionally(Causes.unwrap(failure));
                 }
             });
         }
@@ -126,7 +126,7 @@ final class Records {
                 window.answered(sent, loop.now());
             } else {
                 window.failed(sent);
-                failWritesIfStoreIsAway(CompletionFailure.causeOf(failure));
+                failWritesIfStoreIsAway(Causes.unwrap(failure));
             }
             ordinary.plan();
             sendWrites();
@@ -191,7 +191,7 @@ final class Records {
                     if (failure == null) {
                         answers.get(i).complete(records.get(i));
                     } else {
-                        answers.get(i).completeExceptionally(CompletionFailure.causeOf(failure));
+                        answers.get(i).completeExceptionally(Causes.unwrap(failure));
                     }
                 }
                 plan();
@@ -220,7 +220,7 @@ final class Records {
                         latencyNanos += (loop.now().nanosSince(sent) - latencyNanos) / LATENCY_PARTS;
                         answer.complete(value);
                     } else {
-                        answer.completeExceptionally(CompletionFailure.causeOf(failure));
+                        answer.completeExceptionally(Causes.unwrap(failure));
                     }
                 }));
         return answer;

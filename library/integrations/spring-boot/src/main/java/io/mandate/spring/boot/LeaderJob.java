@@ -4,7 +4,7 @@ import io.mandate.election.Election;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Schedule;
 import io.mandate.election.Term;
-import io.mandate.election.internal.runtime.ScheduleAccess;
+import io.mandate.election.spi.Frameworks;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.DateTimeException;
@@ -91,7 +91,7 @@ record LeaderJob(String name, Schedule schedule, LeaderScheduled annotation, Obj
         if (expression.next(ZonedDateTime.now(zone)) == null) {
             throw new IllegalArgumentException("no day matches '" + expression + "'");
         }
-        return ScheduleAccess.of(slot -> {
+        return Frameworks.schedule(slot -> {
             ZonedDateTime next = expression.next(slot.atZone(zone));
             return next == null ? slot.plus(NEVER) : next.toInstant();
         });

@@ -1,11 +1,11 @@
 package io.mandate.store.aws;
 
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -135,17 +135,12 @@ public final class AwsRequests<C> implements AutoCloseable {
                 if (failure == null) {
                     asked.answer.complete(value);
                 } else {
-                    asked.answer.completeExceptionally(causeOf(failure));
+                    asked.answer.completeExceptionally(Causes.unwrap(failure));
                 }
             });
         } catch (RuntimeException | Error failure) {
             asked.answer.completeExceptionally(failure);
         }
-    }
-
-    /** A failure without the exception that dependent stages wrap it in. */
-    public static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Waits until the client is closed, for the time of a request at most. */

@@ -13,7 +13,6 @@ import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import io.mandate.election.store.StoreException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,11 +26,6 @@ final class Failures {
 
     Failures(CassandraOptions options) {
         this.options = options;
-    }
-
-    /** A failure without the exception that dependent stages wrap it in. */
-    static Throwable causeOf(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Whether a node has certainly not received a request, because there was no connection to it. */

@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import java.util.Objects;
 import java.util.UUID;
@@ -70,7 +71,7 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
                 .thenCombine(
                         session.prepareAsync(update), (read, write) -> new RecordTable(session, prefix, read, write))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Failures.causeOf(failure) instanceof InvalidQueryException wrong
+                        Causes.unwrap(failure) instanceof InvalidQueryException wrong
                                 ? unusable(options, wrong)
                                 : failure));
     }

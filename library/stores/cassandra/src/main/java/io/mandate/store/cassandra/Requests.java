@@ -1,5 +1,6 @@
 package io.mandate.store.cassandra;
 
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.util.Set;
@@ -64,7 +65,7 @@ final class Requests implements AutoCloseable {
                         if (failure == null) {
                             asked.answer.complete(value);
                         } else {
-                            asked.answer.completeExceptionally(failures.of(request, Failures.causeOf(failure)));
+                            asked.answer.completeExceptionally(failures.of(request, Causes.unwrap(failure)));
                         }
                     });
         }

@@ -1,5 +1,6 @@
 package io.mandate.store.dynamodb;
 
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
@@ -164,10 +165,10 @@ final class DynamoDbRecords implements CasStore {
                     if (failure == null) {
                         return Optional.of(version);
                     }
-                    if (AwsRequests.causeOf(failure) instanceof ConditionalCheckFailedException) {
+                    if (Causes.unwrap(failure) instanceof ConditionalCheckFailedException) {
                         return Optional.empty();
                     }
-                    throw new CompletionException(AwsRequests.causeOf(failure));
+                    throw new CompletionException(Causes.unwrap(failure));
                 }));
     }
 

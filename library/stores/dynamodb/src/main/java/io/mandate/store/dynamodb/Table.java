@@ -1,5 +1,6 @@
 package io.mandate.store.dynamodb;
 
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.aws.AwsRequests;
 import java.util.List;
@@ -97,8 +98,8 @@ final class Table {
                     if (failure == null) {
                         return Optional.of(answer.table());
                     }
-                    if (!(AwsRequests.causeOf(failure) instanceof ResourceNotFoundException)) {
-                        throw new CompletionException(AwsRequests.causeOf(failure));
+                    if (!(Causes.unwrap(failure) instanceof ResourceNotFoundException)) {
+                        throw new CompletionException(Causes.unwrap(failure));
                     }
                     if (options.createsTable()) {
                         return Optional.empty();
@@ -146,10 +147,10 @@ final class Table {
         return requests.ask(
                 "create the table",
                 client -> client.createTable(request).handle((answer, failure) -> {
-                    if (failure == null || AwsRequests.causeOf(failure) instanceof ResourceInUseException) {
+                    if (failure == null || Causes.unwrap(failure) instanceof ResourceInUseException) {
                         throw beingCreated();
                     }
-                    throw new CompletionException(AwsRequests.causeOf(failure));
+                    throw new CompletionException(Causes.unwrap(failure));
                 }));
     }
 

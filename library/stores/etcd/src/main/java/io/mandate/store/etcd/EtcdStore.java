@@ -5,7 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.mandate.election.internal.work.CompletionFailure;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalDelete;
 import io.mandate.election.store.ConditionalPut;
@@ -448,7 +448,7 @@ public final class EtcdStore implements LeaseStore {
 
     /** Everything that is not an answer becomes a failure of the store, with the store's own text. */
     private StoreException translate(Throwable failure) {
-        Throwable cause = CompletionFailure.causeOf(failure);
+        Throwable cause = Causes.unwrap(failure);
         if (cause instanceof StoreException known) {
             return known;
         }

@@ -2,16 +2,13 @@ package io.mandate.store.etcd;
 
 import com.google.protobuf.ByteString;
 import io.mandate.election.Term;
-import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
-import io.mandate.election.internal.TermAccess;
-import io.mandate.election.internal.queue.ElectionQueue;
-import io.mandate.election.internal.work.CompletionFailure;
-import io.mandate.election.internal.work.FailureText;
+import io.mandate.election.spi.StoredElections;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.Entry;
 import io.mandate.etcdapi.KeyValue;
 import io.mandate.etcdapi.TxnRequest;
@@ -87,8 +84,8 @@ final class MarkedWrites {
             // Without its lease the leader has no key either.
             return superseded(term, attempts > 1);
         }
-        Throwable cause = CompletionFailure.causeOf(failure);
-        String why = FailureText.of(cause);
+        Throwable cause = Causes.unwrap(failure);
+        String why = Causes.describe(cause);
         return CompletableFuture.failedFuture(
                 attempts == 0 || (attempts == 1 && EtcdStore.isRefused(failure))
                         ? GuardException.nothingWritten(resource, why, cause)
@@ -129,8 +126,7 @@ final class MarkedWrites {
         return store.transact(txn, holder.leaseId(), attempt -> {}).handle((answer, failure) -> {
             if (answer == null) {
                 throw unknown(
-                        "a copy of the request may be on its way, and could not be cancelled",
-                        CompletionFailure.causeOf(failure));
+                        "a copy of the request may be on its way, and could not be cancelled", Causes.unwrap(failure));
             }
             if (answer.getSucceeded()) {
                 return conflict;
@@ -144,7 +140,7 @@ final class MarkedWrites {
 
     /** @param repeated whether an earlier copy may have taken effect, whose mark ended with the lease */
     private CompletableFuture<GuardedWrite<Long>> superseded(Term term, boolean repeated) {
-        return ElectionQueue.first(store, term.election())
+        return StoredElections.leader(store, term.election())
                 // The successor only improves the message: a failure to read it must not replace the outcome.
                 .exceptionally(unread -> Optional.empty())
                 .<GuardedWrite<Long>>thenApply(first -> {
@@ -167,11 +163,10 @@ final class MarkedWrites {
         if (leader.isPresent()) {
             return StaleTokenException.of(resource, term, leader.get().creation());
         }
-        TermAccess.superseded(term);
-        return new TermEndedException(
+        return TermEndedException.superseded(
+                term,
                 "write to " + resource + " refused, nothing was written: this store has no key of term " + term.token()
                         + " in election " + term.election() + ", which is over, or held on another store; stop this"
-                        + " work, and guard keys only in the store that the election is held on",
-                TermEnd.SUPERSEDED);
+                        + " work, and guard keys only in the store that the election is held on");
     }
 }

@@ -6,12 +6,11 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.GuardedWrite;
+import io.mandate.election.guard.NestedWrites;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.WrongElectionException;
-import io.mandate.election.internal.queue.ElectionQueue;
-import io.mandate.election.internal.work.CompletionFailure;
-import io.mandate.election.internal.work.FailureText;
-import io.mandate.election.internal.work.NestedWrites;
+import io.mandate.election.spi.StoredElections;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -153,9 +152,9 @@ public final class StoreGuard implements Guard<StoreChanges> {
         own.take();
         return holder(term)
                 .exceptionally(failure -> {
-                    Throwable cause = CompletionFailure.causeOf(failure);
+                    Throwable cause = Causes.unwrap(failure);
                     throw cause instanceof StoreException
-                            ? GuardException.nothingWritten(resource, FailureText.of(cause), cause)
+                            ? GuardException.nothingWritten(resource, Causes.describe(cause), cause)
                             : new CompletionException(cause);
                 })
                 .thenCompose(holder -> writes.send(term, holder, own));
@@ -239,7 +238,7 @@ public final class StoreGuard implements Guard<StoreChanges> {
         if (known != null && known.isOf(term)) {
             return CompletableFuture.completedFuture(known);
         }
-        return ElectionQueue.all(store, term.election())
+        return StoredElections.candidates(store, term.election())
                 .thenApply(candidates -> {
                     Entry own = candidates.stream()
                             .filter(candidate -> candidate.creation() == term.token())
@@ -297,7 +296,7 @@ public final class StoreGuard implements Guard<StoreChanges> {
         try {
             return answer.join();
         } catch (CompletionException failed) {
-            throw CompletionFailure.causeOf(failed) instanceof RuntimeException cause ? cause : failed;
+            throw Causes.unwrap(failed) instanceof RuntimeException cause ? cause : failed;
         }
     }
 

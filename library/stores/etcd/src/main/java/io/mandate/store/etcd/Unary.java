@@ -9,11 +9,13 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -29,7 +31,8 @@ final class Unary {
     static final long RETRY_PAUSE_MILLIS = 25;
 
     /** Longer pauses than 200 ms would add to the time that a failover takes. */
-    private static final int RETRY_DOUBLINGS_MAX = 3;
+    private static final Backoff RETRIES =
+            Backoff.between(Duration.ofMillis(RETRY_PAUSE_MILLIS), Duration.ofMillis(200));
 
     /** With how many tokens one request is sent: the last one, a newer one, and one from a login of its own. */
     static final int TOKENS_MAX = 3;
@@ -152,8 +155,8 @@ final class Unary {
             link.failed(sentNanos);
             endpoints.leave(link);
             // The pause grows when all endpoints have been tried.
-            long pauseMillis =
-                    Backoff.pauseMillis(RETRY_PAUSE_MILLIS, (attempt - 1) / endpoints.count(), RETRY_DOUBLINGS_MAX);
+            long pauseMillis = RETRIES.pause((attempt - 1) / endpoints.count(), ThreadLocalRandom.current())
+                    .toMillis();
             if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis) < endNanos) {
                 CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS)
                         .execute(this::next);

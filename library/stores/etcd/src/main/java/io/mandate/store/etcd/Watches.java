@@ -3,12 +3,14 @@ package io.mandate.store.etcd;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.Watch;
 import io.mandate.etcdapi.WatchCancelRequest;
 import io.mandate.etcdapi.WatchCreateRequest;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -19,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -41,8 +44,7 @@ final class Watches implements AutoCloseable {
      */
     static final int CREATING_MAX = 128;
 
-    private static final long RETRY_MILLIS_MIN = 50;
-    private static final int RETRY_DOUBLINGS = 6;
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(50), Duration.ofMillis(3_200));
 
     /** Until the first answer on a stream. Pings do not notice a connection that was silent from its beginning. */
     private static final long OPEN_SECONDS_MAX = 10;
@@ -162,7 +164,7 @@ final class Watches implements AutoCloseable {
 
         /** After a refusal or a compaction. A new watch from the present revision is enough. */
         private void createLater(List<Long> watchIds) {
-            later(Backoff.pauseMillis(RETRY_MILLIS_MIN, RETRY_DOUBLINGS, RETRY_DOUBLINGS), () -> {
+            later(RETRIES.pause(Integer.MAX_VALUE, ThreadLocalRandom.current()).toMillis(), () -> {
                 if (stream == this) {
                     create(watchIds);
                 }
@@ -194,7 +196,10 @@ final class Watches implements AutoCloseable {
             if (!closed) {
                 endpoints.leave(link);
                 LOG.debug("watch-stream-broken store=\"{}\" cause=\"{}\"", endpoints.name(), cause);
-                later(Backoff.pauseMillis(RETRY_MILLIS_MIN, failuresInARow++, RETRY_DOUBLINGS), Watches.this::open);
+                later(
+                        RETRIES.pause(failuresInARow++, ThreadLocalRandom.current())
+                                .toMillis(),
+                        Watches.this::open);
             }
         }
 

@@ -14,7 +14,7 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.TermRecord;
-import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.spi.StoredElections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +98,7 @@ class EmbeddedElectionTest {
             assertThat(next.term().token()).isGreaterThan(leading.term().token());
             next.close();
         }
-        List<TermRecord> terms = soon(TermHistory.read(here, name).toCompletableFuture());
+        List<TermRecord> terms = soon(StoredElections.history(here, name).toCompletableFuture());
         assertThat(terms).extracting(TermRecord::candidate).containsExactly("second", "first");
         assertThat(terms).extracting(TermRecord::why).containsOnly(Optional.of(TermEnd.RESIGNED));
     }

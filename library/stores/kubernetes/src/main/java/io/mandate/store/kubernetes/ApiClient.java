@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.internal.http.AnswerText;
 import io.mandate.election.internal.http.BearerToken;
 import io.mandate.election.internal.http.HttpRequests;
@@ -221,7 +222,7 @@ final class ApiClient implements AutoCloseable {
                     connections.answered(used);
                     step(() -> receive(response, token));
                 } else {
-                    answer.completeExceptionally(failure instanceof CompletionException ? failure.getCause() : failure);
+                    answer.completeExceptionally(Causes.unwrap(failure));
                 }
             });
             answer.whenComplete((response, failure) -> exchange.cancel(true));

@@ -1,5 +1,6 @@
 package io.mandate.store.s3;
 
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
@@ -90,7 +91,7 @@ final class S3Records implements CasStore {
                             if (code(failure).equals("NoSuchKey")) {
                                 return VersionedRecord.ABSENT;
                             }
-                            throw new CompletionException(AwsRequests.causeOf(failure));
+                            throw new CompletionException(Causes.unwrap(failure));
                         }));
     }
 
@@ -127,13 +128,13 @@ final class S3Records implements CasStore {
                     if (REFUSALS.contains(code(failure))) {
                         return Optional.empty();
                     }
-                    throw new CompletionException(AwsRequests.causeOf(failure));
+                    throw new CompletionException(Causes.unwrap(failure));
                 }));
     }
 
     /** Of an error that S3 has answered; empty if there is no answer. */
     private static String code(Throwable failure) {
-        return AwsRequests.causeOf(failure) instanceof AwsServiceException refused && refused.awsErrorDetails() != null
+        return Causes.unwrap(failure) instanceof AwsServiceException refused && refused.awsErrorDetails() != null
                 ? String.valueOf(refused.awsErrorDetails().errorCode())
                 : "";
     }

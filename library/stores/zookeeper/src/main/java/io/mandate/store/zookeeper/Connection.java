@@ -1,5 +1,6 @@
 package io.mandate.store.zookeeper;
 
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class Connection implements AutoCloseable {
                 if (failure == null) {
                     answer.complete(value);
                 } else {
-                    answer.completeExceptionally(failure instanceof CompletionException ? failure.getCause() : failure);
+                    answer.completeExceptionally(Causes.unwrap(failure));
                 }
             });
         }

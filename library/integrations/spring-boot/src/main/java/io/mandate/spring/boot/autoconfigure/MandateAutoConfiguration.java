@@ -1,7 +1,7 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.ElectionRuntime;
-import io.mandate.election.internal.runtime.RuntimeAccess;
+import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.shedlock.MandateLockProvider;
@@ -78,7 +78,7 @@ public class MandateAutoConfiguration {
         Executor threads = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                         && Runtime.version().feature() >= 21
                 ? new VirtualThreadTaskExecutor(THREADS)
-                : RuntimeAccess.driverOf(runtime).workers();
+                : Frameworks.workers(runtime);
         Executor withClasses = task -> threads.execute(() -> runWith(context.getClassLoader(), task));
         return name -> properties
                 .describe(store, name)

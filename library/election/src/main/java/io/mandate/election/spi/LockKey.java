@@ -1,21 +1,20 @@
-package io.mandate.shedlock;
+package io.mandate.election.spi;
 
 import io.mandate.election.guard.Guard;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import net.javacrumbs.shedlock.core.ClockProvider;
-import net.javacrumbs.shedlock.support.LockException;
-import net.javacrumbs.shedlock.support.Utils;
 
 /**
  * One acquisition's view of a lock in the store. The key's value is the end of the lock, the host, and an id of the
@@ -26,11 +25,12 @@ final class LockKey {
     private static final int NAME_BYTES_MAX = 200;
 
     private final LeaseStore store;
+    private final InstantSource clock;
     private final String name;
     private final String key;
     private final Retries retries;
     private final Sweeps sweeps;
-    private final String holder = "\t" + Utils.getHostname() + "\t" + UUID.randomUUID();
+    private final String holder;
     private long version;
     private long creation;
     /** The latest end that was sent to the store. */
@@ -38,7 +38,14 @@ final class LockKey {
     /** Whether a request to create the key was not answered. It may take effect at any time, even after a release. */
     private boolean mayAppear;
 
-    LockKey(LeaseStore store, String name, Retries retries, Sweeps sweeps) {
+    LockKey(
+            LeaseStore store,
+            InstantSource clock,
+            String kind,
+            String name,
+            String host,
+            Retries retries,
+            Sweeps sweeps) {
         Guard.requireName("name of a lock", name);
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > NAME_BYTES_MAX) {
@@ -46,11 +53,13 @@ final class LockKey {
                     + NAME_BYTES_MAX + ": shorten it");
         }
         this.store = store;
+        this.clock = clock;
         this.name = name;
+        this.holder = "\t" + host + "\t" + UUID.randomUUID();
         this.retries = retries;
         this.sweeps = sweeps;
         // A directory of its own: stores without leases keep a directory in one record.
-        this.key = "shedlock/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/lock";
+        this.key = kind + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/lock";
     }
 
     long token() {
@@ -78,7 +87,7 @@ final class LockKey {
             return true;
         }
         if (present != null) {
-            if (endOf(present).isAfter(ClockProvider.now())) {
+            if (endOf(present).isAfter(clock.instant())) {
                 return false;
             }
             // A delete cannot depend on the version, so this write decides the race with an extension.
@@ -88,7 +97,7 @@ final class LockKey {
         }
         try {
             return write(0, end);
-        } catch (LockException unknown) {
+        } catch (TimedLockException unknown) {
             mayAppear = true;
             throw unknown;
         }
@@ -107,12 +116,14 @@ final class LockKey {
         try {
             retries.despiteInterruption(
                     latestEnd,
-                    () -> notBefore.isAfter(ClockProvider.now())
+                    () -> notBefore.isAfter(clock.instant())
                             ? write(version, notBefore)
                             : await(store.delete(key, creation)));
-        } catch (LockException failed) {
+        } catch (TimedLockException failed) {
             if (sweep(notBefore)) {
-                throw new LockException(failed.getMessage() + "; the release goes on in the background", failed);
+                throw new TimedLockException(
+                        failed.getMessage() + "; the release goes on in the background",
+                        Objects.requireNonNullElse(failed.getCause(), failed));
             }
             throw failed;
         }
@@ -132,7 +143,7 @@ final class LockKey {
             if (ours == null || ours.value().equals(notBefore + holder)) {
                 return CompletableFuture.completedFuture(true);
             }
-            return notBefore.isAfter(ClockProvider.now())
+            return notBefore.isAfter(clock.instant())
                     ? store.compareAndSet(key, ours.version(), notBefore + holder, 0)
                             .thenApply(result -> result instanceof CasResult.Written)
                     : store.delete(key, ours.creation()).thenApply(deleted -> true);
@@ -158,7 +169,8 @@ final class LockKey {
         try {
             return Instant.parse(entry.value().split("\t", 2)[0]);
         } catch (DateTimeParseException foreign) {
-            throw new LockException("the key " + key + " holds no lock: delete it, or rename lock " + name, foreign);
+            throw new TimedLockException(
+                    "the key " + key + " holds no lock: delete it, or rename lock " + name, foreign);
         }
     }
 
@@ -167,8 +179,8 @@ final class LockKey {
         try {
             return answer.toCompletableFuture().join();
         } catch (CompletionException failed) {
-            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
-            throw new LockException("lock " + name + ": " + cause.getMessage(), cause);
+            Throwable cause = Causes.unwrap(failed);
+            throw new TimedLockException("lock " + name + ": " + cause.getMessage(), cause);
         }
     }
 }

@@ -1,30 +1,32 @@
-package io.mandate.shedlock;
+package io.mandate.election.spi;
 
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import net.javacrumbs.shedlock.core.ClockProvider;
-import net.javacrumbs.shedlock.support.LockException;
 
 /**
  * Repeats an operation on the caller's thread while the store fails. The store's own timeout suits renewals, and is too
  * short for a job that has one chance. Thread-safe.
  */
 final class Retries {
-    static final long PAUSE_MILLIS_MIN = 50;
-    static final long PAUSE_MILLIS_MAX = 2_000;
+    static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+    static final Backoff PAUSES = Backoff.between(FIRST_PAUSE, Duration.ofSeconds(2));
 
     private final LeaseStore store;
+    private final InstantSource clock;
     private final Duration timeout;
 
     /** @param timeout after which no try begins */
-    Retries(LeaseStore store, Duration timeout) {
+    Retries(LeaseStore store, InstantSource clock, Duration timeout) {
         this.store = store;
+        this.clock = clock;
         this.timeout = timeout;
     }
 
@@ -40,16 +42,16 @@ final class Retries {
 
     private boolean repeat(Instant end, BooleanSupplier operation, BooleanSupplier cancelled) {
         long startNanos = System.nanoTime();
-        for (long pauseMillis = PAUSE_MILLIS_MIN; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)) {
+        for (int failures = 0; ; failures++) {
             try {
                 return operation.getAsBoolean();
-            } catch (LockException failed) {
+            } catch (TimedLockException failed) {
                 if (!(failed.getCause() instanceof StoreException) || store.isClosed()) {
                     throw failed;
                 }
-                pause(pauseMillis).join();
+                pause(PAUSES, failures).join();
                 if (System.nanoTime() - startNanos >= timeout.toNanos()
-                        || !end.isAfter(ClockProvider.now())
+                        || !end.isAfter(clock.instant())
                         || cancelled.getAsBoolean()) {
                     throw failed;
                 }
@@ -57,9 +59,9 @@ final class Retries {
         }
     }
 
-    /** Half to all of the time, so that the processes that met one outage do not come back together. */
-    static CompletableFuture<Boolean> pause(long millis) {
-        long jittered = ThreadLocalRandom.current().nextLong(millis / 2, millis + 1);
-        return new CompletableFuture<Boolean>().completeOnTimeout(true, jittered, TimeUnit.MILLISECONDS);
+    /** Completes after the pause, which no interruption shortens. */
+    static CompletableFuture<Boolean> pause(Backoff pauses, int doublings) {
+        long nanos = pauses.pause(doublings, ThreadLocalRandom.current()).toNanos();
+        return new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS);
     }
 }

@@ -1,4 +1,4 @@
-package io.mandate.election.internal.work;
+package io.mandate.election.guard;
 
 import java.util.HashSet;
 import java.util.Set;
@@ -9,10 +9,16 @@ import org.jspecify.annotations.Nullable;
  * would make the outer one a conflict each time, and the guard would run the work again and again. (After a write of
  * another term the outer one is refused for its token.)
  *
- * <p>Sees the work of the calling thread only, by all guards of the resource. Thread-safe.
+ * <p>For authors of guards that run the work again after a conflict: call {@link #refuse} when a write begins, and pass
+ * the work to {@link #run}. Sees the work of the calling thread only, by all guards of the resource. Thread-safe.
  */
 public final class NestedWrites {
-    /** Guarded work. */
+    /**
+     * Guarded work.
+     *
+     * @param <T> what it returns
+     * @param <X> what it throws
+     */
     public interface Work<T extends @Nullable Object, X extends Exception> {
         /** Runs it. */
         T run() throws X;
@@ -29,7 +35,7 @@ public final class NestedWrites {
     /**
      * The writes to a resource.
      *
-     * @param resource equal for all guards of it
+     * @param resource equal for all guards of it, and for no other resource
      * @param name for messages
      */
     public NestedWrites(Object resource, String name) {
@@ -51,7 +57,13 @@ public final class NestedWrites {
         }
     }
 
-    /** Runs the guarded work of a write that {@link #refuse} let pass. */
+    /**
+     * Runs the guarded work of a write that {@link #refuse} let pass, on the calling thread.
+     *
+     * @param token of the term
+     * @return what the work returned
+     * @throws X as the work does
+     */
     public <T extends @Nullable Object, X extends Exception> T run(long token, Work<T, X> work) throws X {
         Set<Write> underWay = UNDER_WAY.get();
         if (underWay == null) {

@@ -1,4 +1,4 @@
-package io.mandate.shedlock;
+package io.mandate.election.spi;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
@@ -7,38 +7,38 @@ import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermState;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import net.javacrumbs.shedlock.core.ClockProvider;
-import net.javacrumbs.shedlock.support.Utils;
 
-/**
- * The term of a lock: it lasts until {@code lockAtMostFor} is over, and then ends as {@link TermEnd#OVERDUE}.
- * Thread-safe.
- */
+/** The term of a lock: it lasts until the end of the lock, and then ends as {@link TermEnd#OVERDUE}. Thread-safe. */
 final class LockTerm implements TermState {
     /** The end of a lock on both clocks; the earlier one counts. */
-    record Expiry(Instant wallTime, long startNanos, Duration length) {
-        static Expiry at(Instant wallTime) {
-            return new Expiry(wallTime, System.nanoTime(), Duration.between(ClockProvider.now(), wallTime));
+    record Expiry(InstantSource clock, Instant wallTime, long startNanos, Duration length) {
+        static Expiry at(InstantSource clock, Instant wallTime) {
+            return new Expiry(clock, wallTime, System.nanoTime(), Duration.between(clock.instant(), wallTime));
         }
 
         Duration remaining() {
-            Duration onWall = Duration.between(ClockProvider.now(), wallTime);
+            Duration onWall = Duration.between(clock.instant(), wallTime);
             Duration monotonic = length.minusNanos(System.nanoTime() - startNanos);
             return onWall.compareTo(monotonic) < 0 ? onWall : monotonic;
         }
     }
 
+    private final String kind;
     private final String name;
+    private final String holder;
     private final long token;
     private final Term term = TermAccess.of(this);
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
     private volatile Expiry expiry;
     private CompletableFuture<Boolean> timer = new CompletableFuture<>();
 
-    LockTerm(String name, long token, Expiry expiry) {
+    LockTerm(String kind, String name, String holder, long token, Expiry expiry) {
+        this.kind = kind;
         this.name = name;
+        this.holder = holder;
         this.token = token;
         this.expiry = expiry;
         restartTimer();
@@ -71,12 +71,12 @@ final class LockTerm implements TermState {
 
     @Override
     public String election() {
-        return "shedlock/" + name;
+        return kind + "/" + name;
     }
 
     @Override
     public String candidate() {
-        return Utils.getHostname();
+        return holder;
     }
 
     @Override

@@ -1,11 +1,13 @@
-package io.mandate.shedlock;
+package io.mandate.election.spi;
 
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.LeaseStore;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import net.javacrumbs.shedlock.core.ClockProvider;
 
 /** Releases in the background the locks that nobody uses and that the store may have. Thread-safe. */
 final class Sweeps {
@@ -13,13 +15,18 @@ final class Sweeps {
     private static final int SWEEPS_MAX = 1_000;
 
     /** Between two looks for a key whose creation may still be on its way. */
-    private static final long LOOK_MILLIS_MAX = 600_000;
+    private static final Backoff LOOKS = Backoff.between(Retries.FIRST_PAUSE, Duration.ofMinutes(10));
+
+    /** Failures count up to here, where their pauses stop growing: after a long outage the first look comes soon. */
+    private static final int FAILURES_COUNTED = 6;
 
     private final LeaseStore store;
+    private final InstantSource clock;
     private final Semaphore room = new Semaphore(SWEEPS_MAX);
 
-    Sweeps(LeaseStore store) {
+    Sweeps(LeaseStore store, InstantSource clock) {
         this.store = store;
+        this.clock = clock;
     }
 
     /**
@@ -34,7 +41,7 @@ final class Sweeps {
         if (sweep.isOver() || !room.tryAcquire()) {
             return false;
         }
-        sweep.tryAfter(Retries.PAUSE_MILLIS_MIN);
+        sweep.tryAfter(Retries.PAUSES, 0);
         return true;
     }
 
@@ -50,16 +57,18 @@ final class Sweeps {
         }
 
         boolean isOver() {
-            return store.isClosed() || !end.isAfter(ClockProvider.now());
+            return store.isClosed() || !end.isAfter(clock.instant());
         }
 
-        void tryAfter(long pauseMillis) {
-            Retries.pause(pauseMillis).thenCompose(due -> release.get()).whenComplete((released, failure) -> {
+        void tryAfter(Backoff pauses, int doublings) {
+            Retries.pause(pauses, doublings).thenCompose(due -> release.get()).whenComplete((released, failure) -> {
                 boolean rid = failure == null && released;
                 if (isOver() || (rid && !mayAppear)) {
                     room.release();
+                } else if (rid) {
+                    tryAfter(LOOKS, doublings + 1);
                 } else {
-                    tryAfter(Math.min(2 * pauseMillis, rid ? LOOK_MILLIS_MAX : Retries.PAUSE_MILLIS_MAX));
+                    tryAfter(Retries.PAUSES, Math.min(doublings + 1, FAILURES_COUNTED));
                 }
             });
         }

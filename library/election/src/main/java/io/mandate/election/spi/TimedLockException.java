@@ -1,0 +1,13 @@
+package io.mandate.election.spi;
+
+/**
+ * A {@link TimedLock} could not be acquired, moved or released: the store has failed, or the lock's key holds something
+ * else. The message names the lock.
+ */
+public final class TimedLockException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    TimedLockException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

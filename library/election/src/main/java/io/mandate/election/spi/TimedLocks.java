@@ -1,0 +1,93 @@
+package io.mandate.election.spi;
+
+import io.mandate.election.guard.Guard;
+import io.mandate.election.internal.queue.Names;
+import io.mandate.election.store.LeaseStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Locks that last until a time of the wall clock, each with a fencing token: for integrations with libraries whose
+ * locks mean that, such as ShedLock. Such a lock has no lease and no queue, and outlives its process. Applications
+ * should use {@link io.mandate.election.DistributedLock}, which does not depend on the agreement of clocks.
+ *
+ * <p>If the clocks of two processes differ, both may hold a lock at once; a guard then refuses the earlier one's
+ * writes. A lock that could not be released, or that was perhaps acquired, is released in the background for as long as
+ * the store is open; up to 1,000 at a time, and further ones are left to expire. Thread-safe.
+ */
+public final class TimedLocks {
+    /** The ending keeps the terms of these locks apart from those of elections and partitions. */
+    private static final Pattern KIND = Pattern.compile("[a-z][a-z0-9-]{0,27}lock");
+
+    /** Enough for the name of any host. */
+    private static final int HOLDER_BYTES_MAX = 256;
+
+    private static final Duration RETRY_TIMEOUT_MAX = Duration.ofDays(1);
+
+    private final LeaseStore store;
+    private final String kind;
+    private final String holder;
+    private final InstantSource clock;
+    private final Retries retries;
+    private final Sweeps sweeps;
+
+    private TimedLocks(LeaseStore store, String kind, String holder, InstantSource clock, Duration retryTimeout) {
+        this.store = store;
+        this.kind = kind;
+        this.holder = holder;
+        this.clock = clock;
+        this.retries = new Retries(store, clock, retryTimeout);
+        this.sweeps = new Sweeps(store, clock);
+    }
+
+    /**
+     * The locks of one kind in a store, which the caller closes. Sends no request.
+     *
+     * @param kind names the integration: up to 32 lower-case letters, digits and hyphens that end with {@code lock},
+     *     such as {@code shedlock}. With a slash it begins the keys of the locks and the elections of their terms, so
+     *     hold no other election below it
+     * @param holder names this process in the store and in terms: printable text of 1 to 256 bytes of UTF-8
+     * @param clock the wall clock that the ends of locks refer to
+     * @param retryTimeout for how long an operation is tried again while the store fails: zero to a day
+     * @throws IllegalArgumentException if an argument is out of its bounds, or the store cannot give growing tokens
+     */
+    public static TimedLocks on(
+            LeaseStore store, String kind, String holder, InstantSource clock, Duration retryTimeout) {
+        if (!KIND.matcher(kind).matches()) {
+            throw new IllegalArgumentException("'" + kind + "' is no kind of lock: choose up to 32 lower-case letters,"
+                    + " digits and hyphens that begin with a letter and end with 'lock', such as 'joblock'");
+        }
+        Names.requireText("holder of locks", holder, HOLDER_BYTES_MAX);
+        if (retryTimeout.isNegative() || retryTimeout.compareTo(RETRY_TIMEOUT_MAX) > 0) {
+            throw new IllegalArgumentException("a retry timeout of " + retryTimeout + " is not between zero and "
+                    + RETRY_TIMEOUT_MAX + ": say how long a job may wait for the store");
+        }
+        if (!store.guarantees().creationsGrow()) {
+            throw new IllegalArgumentException(
+                    store.guarantees().store() + " cannot give growing fencing tokens: use another store");
+        }
+        return new TimedLocks(store, kind, holder, Objects.requireNonNull(clock, "clock"), retryTimeout);
+    }
+
+    /**
+     * Acquires a lock if it is free or has expired. Waits for the store, and not for the lock. No try begins after the
+     * retry timeout, after {@code end}, or on an interrupted thread.
+     *
+     * @param name up to 200 bytes of UTF-8, as {@link Guard#requireName} allows
+     * @param end when the lock expires unless it is moved
+     * @return empty if the lock is held, also if this process holds it
+     * @throws IllegalArgumentException if the name is out of its bounds
+     * @throws TimedLockException if the store fails, or the lock's key holds something else
+     */
+    public Optional<TimedLock> tryAcquire(String name, Instant end) {
+        LockKey key = new LockKey(store, clock, kind, name, holder, retries, sweeps);
+        LockTerm.Expiry expiry = LockTerm.Expiry.at(clock, end);
+        return key.acquire(end)
+                ? Optional.of(new TimedLock(key, new LockTerm(kind, name, holder, key.token(), expiry), clock))
+                : Optional.empty();
+    }
+}
