@@ -33,6 +33,11 @@
       <groupId>io.mandate</groupId>
       <artifactId>mandate-tls</artifactId>
     </dependency>
+    <!-- For the console only, which asks the library what its keys mean. -->
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-election</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

@@ -20,6 +20,15 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.mandate.raft");
 
+    /** The store serves elections as it serves any client. The console shows them, and asks their owner how. */
+    @ArchTest
+    static final ArchRule onlyTheConsoleUsesTheElectionLibrary = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.mandate.server.etcd.console")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.mandate.election..");
+
     @ArchTest
     static final ArchRule onlyTheApiPackagesUseGrpcAndItsMessages = noClasses()
             .that()

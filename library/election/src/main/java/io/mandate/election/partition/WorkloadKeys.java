@@ -1,5 +1,6 @@
 package io.mandate.election.partition;
 
+import io.mandate.election.internal.plan.PlanKeys;
 import io.mandate.election.internal.queue.CandidateKeys;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.store.Entry;
@@ -33,7 +34,7 @@ record WorkloadKeys(String workload) {
     }
 
     String election(int partition) {
-        return workload + "/" + partition;
+        return PlanKeys.election(workload, partition);
     }
 
     String members() {
@@ -44,13 +45,12 @@ record WorkloadKeys(String workload) {
         return members() + member + CandidateKeys.MEMBER_END;
     }
 
-    /** The prefix of the plan and the settings, which members watch. */
     String assignment() {
-        return workload + "/assignment/";
+        return PlanKeys.assignment(workload);
     }
 
     String plan() {
-        return assignment() + "plan";
+        return PlanKeys.plan(workload);
     }
 
     String settings() {

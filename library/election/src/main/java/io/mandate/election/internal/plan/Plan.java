@@ -131,6 +131,11 @@ public final class Plan {
         return PlanText.read(text);
     }
 
+    /** How many partitions the plan in a text has, without parsing the rest; 0 if it does not begin as a plan. */
+    public static int partitionsOf(String text) {
+        return PlanText.partitionsOf(text);
+    }
+
     List<ActiveMember> active() {
         return active;
     }

@@ -2,6 +2,9 @@ package io.mandate.election.internal.plan;
 
 import io.mandate.election.internal.plan.Plan.ActiveMember;
 import io.mandate.election.store.LeaseStore;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,9 +13,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 
 /**
  * A plan as text.
@@ -47,6 +53,11 @@ final class PlanText {
 
     /** The longest plan, with names of 100 bytes, is shorter. A text that expands to more is refused. */
     private static final int PLAIN_BYTES_MAX = 1 << 19;
+
+    private static final Pattern HEAD = Pattern.compile(PLAIN + "\n" + PARTITIONS + "(\\d{1,5})\n");
+
+    /** Enough for the head. */
+    private static final int HEAD_BYTES = 40;
 
     private PlanText() {}
 
@@ -128,6 +139,21 @@ final class PlanText {
                 : filledWithNone(partitions);
         lines.requireEnd();
         return new Plan(active, remembered, owners, previousOwners);
+    }
+
+    /** Reads and expands only the head of the text; 0 if that is not a plan's. */
+    static int partitionsOf(String text) {
+        String plain = text;
+        if (text.startsWith(COMPRESSED)) {
+            try (InputStream expanding = new InflaterInputStream(
+                    new ByteArrayInputStream(Base64.getDecoder().decode(text.substring(COMPRESSED.length()))))) {
+                plain = new String(expanding.readNBytes(HEAD_BYTES), StandardCharsets.UTF_8);
+            } catch (IOException | IllegalArgumentException foreign) {
+                return 0;
+            }
+        }
+        Matcher head = HEAD.matcher(plain);
+        return head.lookingAt() ? Math.min(Plan.PARTITIONS_MAX, Integer.parseInt(head.group(1))) : 0;
     }
 
     private static ActiveMember member(String line) {

@@ -68,6 +68,17 @@ class PlanTextTest {
     }
 
     @Test
+    void theHeadOfACompressedPlanTellsItsPartitions() {
+        List<String> names = IntStream.range(0, 1_000)
+                .mapToObj(member -> "m".repeat(90) + member)
+                .toList();
+        String text = Plan.empty(1_234).next(TestMembers.named(names)).text();
+
+        assertThat(text).startsWith("mandate-plan-1z ");
+        assertThat(Plan.partitionsOf(text)).isEqualTo(1_234);
+    }
+
+    @Test
     void aPlanThatIsTooLongIsRefusedWithTheRemedy() {
         Random random = new Random(1);
         Plan plan =

@@ -1,5 +1,6 @@
 package io.mandate.server.etcd.console;
 
+import io.mandate.election.spi.KeyLayout;
 import io.mandate.etcdapi.console.ViewRequest;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Bytes;
@@ -10,13 +11,9 @@ import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.lease.CandidateKey;
 import io.mandate.server.raft.Replica;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -27,29 +24,17 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elections and workloads in a keyspace, found by {@linkplain CandidateKey the form of their keys}. The elections
- * {@code NAME/0}, {@code NAME/1} … are partitions if there is a plan of that name.
+ * The elections and workloads in a keyspace, found by {@linkplain CandidateKey the form of their keys}. Histories,
+ * plans and partitions are the election library's, so its {@link KeyLayout} recognises them.
  */
 final class ElectionIndex {
-    private static final String HISTORIES = "mandate/history/";
-    private static final String TERMS = "/terms";
-    private static final Pattern HISTORY = Pattern.compile(HISTORIES + "(.+)" + TERMS);
-
     /** Of keys on leases, and of histories. */
     private static final int KEYS_MAX = 200_000;
 
     private static final int KEY_BYTES_MAX = 1_024;
-    private static final int PARTITIONS_MAX = 16_384;
-    private static final Pattern PARTITION = Pattern.compile("(.+)/(0|[1-9]\\d{0,4})");
-    private static final Pattern PLAN = Pattern.compile("mandate-plan-1\\npartitions (\\d{1,5})\\n");
-    private static final String COMPRESSED_PLAN = "mandate-plan-1z ";
-    private static final int PLAN_HEAD_BYTES = 40;
 
     /** The index of a group for all its consoles, made again when the keyspace has changed. Only for their thread. */
     static final class Latest {
@@ -81,23 +66,21 @@ final class ElectionIndex {
         this.revision = keyspace.revision();
         addCandidates(keyspace);
         // An election without candidates is the one that an operator looks for.
-        Outcome.Ranged histories = KeySection.first(keyspace, KeyRange.prefix(Bytes.utf8(HISTORIES)), KEYS_MAX);
+        Outcome.Ranged histories =
+                KeySection.first(keyspace, KeyRange.prefix(Bytes.utf8(KeyLayout.historyPrefix())), KEYS_MAX);
         histories.keyValues().stream()
                 .map(KeyValue::key)
                 .filter(key -> key.size() <= KEY_BYTES_MAX)
-                .map(key -> HISTORY.matcher(text(key)))
-                .filter(Matcher::matches)
-                .forEach(history -> queues.putIfAbsent(history.group(1), List.of()));
+                .flatMap(key -> KeyLayout.electionOfHistory(text(key)).stream())
+                .forEach(election -> queues.putIfAbsent(election, List.of()));
         incomplete |= histories.more();
         for (String name : queues.keySet()) {
-            Matcher partition = PARTITION.matcher(name);
-            if (!partition.matches()
-                    || Integer.parseInt(partition.group(2))
-                            >= workloads.computeIfAbsent(
-                                    partition.group(1), workload -> partitions(keyspace, workload))) {
+            Optional<String> workload = KeyLayout.workloadOf(
+                    name, asked -> workloads.computeIfAbsent(asked, unread -> partitions(keyspace, unread)));
+            if (workload.isEmpty()) {
                 elections.add(name);
             } else if (!candidates(name).isEmpty()) {
-                owned.merge(partition.group(1), 1, Integer::sum);
+                owned.merge(workload.get(), 1, Integer::sum);
             }
         }
         workloads.values().removeIf(partitions -> partitions == 0);
@@ -123,19 +106,9 @@ final class ElectionIndex {
 
     /** 0 if there is no plan. */
     private static int partitions(Keyspace keyspace, String workload) {
-        String plan = read(keyspace, Bytes.utf8(workload + "/assignment/plan"))
-                .map(found -> text(found.value()))
-                .orElse("");
-        if (plan.startsWith(COMPRESSED_PLAN)) {
-            try (InputStream plain = new InflaterInputStream(
-                    new ByteArrayInputStream(Base64.getDecoder().decode(plan.substring(COMPRESSED_PLAN.length()))))) {
-                plan = text(Bytes.owning(plain.readNBytes(PLAN_HEAD_BYTES)));
-            } catch (IOException | IllegalArgumentException foreign) {
-                return 0;
-            }
-        }
-        Matcher head = PLAN.matcher(plan);
-        return head.lookingAt() ? Math.min(PARTITIONS_MAX, Integer.parseInt(head.group(1))) : 0;
+        return read(keyspace, Bytes.utf8(KeyLayout.planKey(workload)))
+                .map(plan -> KeyLayout.partitionsOf(text(plan.value())))
+                .orElse(0);
     }
 
     static Optional<KeyValue> read(Keyspace keyspace, Bytes key) {
@@ -144,7 +117,7 @@ final class ElectionIndex {
     }
 
     static Bytes historyKey(String election) {
-        return Bytes.utf8(HISTORIES + election + TERMS);
+        return Bytes.utf8(KeyLayout.historyKey(election));
     }
 
     static String text(Bytes bytes) {

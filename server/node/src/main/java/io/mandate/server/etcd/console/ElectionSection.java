@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The elections and locks, and one of them with its candidates and history. */
 record ElectionSection(Replica replica, ElectionIndex.Latest latest, LeaseSection leases) implements Section {
-    /** The election library writes no longer value. */
+    /** Limits a view. No history is longer, but other programs may write to its key. */
     private static final int HISTORY_BYTES_MAX = 65_536;
 
     @Override

@@ -1,5 +1,6 @@
 package io.mandate.server.etcd.console;
 
+import io.mandate.election.spi.KeyLayout;
 import io.mandate.etcdapi.console.PartitionMap;
 import io.mandate.etcdapi.console.View;
 import io.mandate.etcdapi.console.ViewRequest;
@@ -38,7 +39,7 @@ record PartitionSection(ElectionIndex.Latest latest) implements Section {
         Map<Bytes, Integer> members = new LinkedHashMap<>();
         int partitions = index.workloads().getOrDefault(workload, 0);
         for (int partition = 0; partition < partitions; partition++) {
-            List<KeyValue> candidates = index.candidates(workload + "/" + partition);
+            List<KeyValue> candidates = index.candidates(KeyLayout.electionOfPartition(workload, partition));
             map.addOwners(
                     candidates.isEmpty()
                             ? NO_OWNER

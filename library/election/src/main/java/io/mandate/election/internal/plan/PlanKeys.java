@@ -1,0 +1,34 @@
+package io.mandate.election.internal.plan;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Where a workload keeps its plan, and what the elections of its partitions are called. Checks no name. */
+public final class PlanKeys {
+    private static final Pattern PARTITION = Pattern.compile("(.+)/(0|[1-9]\\d{0,4})");
+
+    private PlanKeys() {}
+
+    /** The prefix of the plan and the settings, which members watch. */
+    public static String assignment(String workload) {
+        return workload + "/assignment/";
+    }
+
+    public static String plan(String workload) {
+        return assignment(workload) + "plan";
+    }
+
+    public static String election(String workload, int partition) {
+        return workload + "/" + partition;
+    }
+
+    /** The workload and the partition for which {@link #election} gives this name; empty if there are none. */
+    public static Optional<Map.Entry<String, Integer>> partitionOf(String election) {
+        Matcher name = PARTITION.matcher(election);
+        return name.matches()
+                ? Optional.of(Map.entry(name.group(1), Integer.parseInt(name.group(2))))
+                : Optional.empty();
+    }
+}
