@@ -29,6 +29,7 @@
     <module>library/election-tests</module>
     <module>verify/fixtures</module>
     <module>server/node</module>
+    <module>library/stores/support</module>
     <module>library/stores/etcd</module>
     <module>library/stores/aws</module>
     <module>library/stores/cassandra-server</module>

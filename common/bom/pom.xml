@@ -117,6 +117,11 @@
       </dependency>
       <dependency>
         <groupId>io.mandate</groupId>
+        <artifactId>mandate-store-support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
         <artifactId>mandate-store-zookeeper</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,9 +1,10 @@
 /**
  * Leader election: {@link io.mandate.election.Election} is where to begin.
  *
- * <p>The packages below {@code io.mandate.election.internal} are for Mandate's own modules, and change without notice.
+ * <p>The packages below {@code io.mandate.election.internal} are for the test kit only, and change without notice.
+ * Adapters, guards and integrations use {@code io.mandate.election.spi}.
  */
-@SuppressWarnings("module") // The modules that the internal packages are exported to are built after this one.
+@SuppressWarnings("module") // The test kit is built after this module.
 module io.mandate.election {
     requires transitive java.net.http;
     requires transitive java.sql;
@@ -26,10 +27,6 @@ module io.mandate.election {
             io.mandate.testkit;
     exports io.mandate.election.internal.driver to
             io.mandate.testkit;
-    exports io.mandate.election.internal.http to
-            io.mandate.store.azure,
-            io.mandate.store.consul,
-            io.mandate.store.kubernetes;
     exports io.mandate.election.internal.records to
             io.mandate.testkit;
     exports io.mandate.election.internal.runtime to

@@ -1,6 +1,7 @@
 /** Elections on Consul: {@link io.mandate.store.consul.ConsulStore} is where to begin. */
 module io.mandate.store.consul {
     requires transitive io.mandate.election;
+    requires io.mandate.store.support;
     requires static transitive org.jspecify;
 
     exports io.mandate.store.consul;

@@ -5,6 +5,7 @@ module io.mandate.store.etcd {
     requires transitive io.mandate.election;
     requires transitive io.grpc;
     requires io.mandate.etcdapi;
+    requires io.mandate.store.support;
     requires io.mandate.tls;
     requires io.netty.buffer;
     requires io.netty.handler;

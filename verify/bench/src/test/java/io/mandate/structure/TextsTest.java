@@ -34,6 +34,7 @@ class TextsTest {
             "library/stores/jdbc",
             "library/stores/kubernetes",
             "library/stores/s3",
+            "library/stores/support",
             "library/stores/zookeeper",
             "server/node",
             "cli/demo",

@@ -1,6 +1,6 @@
 package io.mandate.store.azure;
 
-import io.mandate.election.internal.http.BearerToken;
+import io.mandate.store.support.BearerToken;
 import java.util.Base64;
 import java.util.function.Function;
 import java.util.function.Supplier;

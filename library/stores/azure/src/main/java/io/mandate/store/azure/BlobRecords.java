@@ -1,9 +1,9 @@
 package io.mandate.store.azure;
 
-import io.mandate.election.internal.http.HttpRequests;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
+import io.mandate.store.support.HttpRequests;
 import java.net.http.HttpResponse;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;

@@ -1,6 +1,6 @@
 package io.mandate.store.azure;
 
-import io.mandate.election.internal.http.HttpRequests;
+import io.mandate.store.support.HttpRequests;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,10 @@
 package io.mandate.store.consul;
 
-import io.mandate.election.internal.http.HttpRequests;
 import io.mandate.election.store.StoreException;
+import io.mandate.store.support.HttpRequests;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
@@ -53,7 +54,7 @@ final class ConsulClient implements AutoCloseable {
      * @throws StoreException without an answer
      */
     HttpResponse<String> askNow(String method, String pathAndQuery, String body, long limitNanos) {
-        return requests.askNow(request(method, pathAndQuery, body), limitNanos);
+        return requests.askNow(request(method, pathAndQuery, body), Duration.ofNanos(limitNanos));
     }
 
     private HttpRequest request(String method, String pathAndQuery, String body) {

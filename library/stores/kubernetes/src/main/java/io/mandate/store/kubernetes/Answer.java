@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.store.support.Json;
 import java.net.http.HttpResponse;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -28,7 +29,7 @@ final class Answer {
 
     private static Json parse(String body) {
         try {
-            return JsonParser.parse(body);
+            return Json.parse(body);
         } catch (IllegalArgumentException notOfAnApiServer) {
             return Json.ABSENT;
         }

@@ -1,11 +1,10 @@
 package io.mandate.store.kubernetes;
 
 import io.mandate.election.spi.retry.Causes;
-import io.mandate.election.internal.http.AnswerText;
-import io.mandate.election.internal.http.BearerToken;
-import io.mandate.election.internal.http.HttpRequests;
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
+import io.mandate.store.support.BearerToken;
+import io.mandate.store.support.HttpRequests;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,7 +13,6 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -90,7 +88,7 @@ final class ApiClient implements AutoCloseable {
      * @param body in JSON; empty for none
      */
     CompletableFuture<Answer> send(boolean forLease, String method, String path, String body) {
-        Call call = new Call(method, path, body, AnswerText::of);
+        Call call = new Call(method, path, body, HttpRequests.text());
         call.answer.orTimeout(options.timeout().toNanos(), TimeUnit.NANOSECONDS);
         return begin(call, () -> slots.send(forLease, call.answer, () -> executor.execute(call)));
     }

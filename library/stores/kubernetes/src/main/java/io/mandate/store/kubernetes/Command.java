@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.store.support.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -35,7 +36,7 @@ final class Command {
                 throw new IllegalStateException(
                         program + " has failed with exit code " + exitCode + ": " + errors.strip());
             }
-            return JsonParser.parse(output);
+            return Json.parse(output);
         } catch (IOException missing) {
             throw new IllegalStateException(program + " cannot be run: put it on the PATH of this process", missing);
         } catch (InterruptedException interrupted) {

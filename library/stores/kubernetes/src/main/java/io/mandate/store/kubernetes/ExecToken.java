@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.store.support.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.mandate.store.kubernetes;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
+import io.mandate.store.support.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +72,7 @@ final class KindWatch {
     }
 
     private void receive(String line) {
-        Json event = JsonParser.parse(line);
+        Json event = Json.parse(line);
         Json metadata = event.get("object").get("metadata");
         if (event.text("type").equals("ERROR")) {
             throw new StoreException(api.name() + " has ended a watch: " + event.text("object", "message"));

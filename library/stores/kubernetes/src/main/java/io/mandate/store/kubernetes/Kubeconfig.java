@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.store.support.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

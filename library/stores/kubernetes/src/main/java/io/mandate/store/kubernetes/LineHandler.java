@@ -1,6 +1,6 @@
 package io.mandate.store.kubernetes;
 
-import io.mandate.election.internal.http.AnswerText;
+import io.mandate.store.support.HttpRequests;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
@@ -23,7 +23,7 @@ final class LineHandler implements BodyHandler<String>, Flow.Subscriber<String> 
     public BodySubscriber<String> apply(ResponseInfo head) {
         return head.statusCode() == OK
                 ? BodySubscribers.fromLineSubscriber(this, lines -> "", StandardCharsets.UTF_8, null)
-                : AnswerText.of(head);
+                : HttpRequests.text().apply(head);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static io.mandate.store.kubernetes.FakeServer.reply;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.store.support.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -3,6 +3,7 @@ package io.mandate.store.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.store.support.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ class KubeconfigTest {
     }
 
     private static KubernetesOptions options(String cluster, String user, String context) {
-        return new Kubeconfig(JsonParser.parse("{\"clusters\":[{\"name\":\"c\",\"cluster\":{" + cluster
+        return new Kubeconfig(Json.parse("{\"clusters\":[{\"name\":\"c\",\"cluster\":{" + cluster
                         + "}}],\"users\":[{\"name\":\"u\",\"user\":{" + user
                         + "}}],\"contexts\":[{\"name\":\"x\",\"context\":{" + context + "}}]}"))
                 .options();

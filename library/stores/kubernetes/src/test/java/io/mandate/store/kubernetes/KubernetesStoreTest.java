@@ -10,6 +10,7 @@ import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.fixtures.KubeApiServer;
+import io.mandate.store.support.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
+import io.mandate.store.support.Json;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -108,7 +109,7 @@ class LeaseObjectsTest {
     void aDeletedLeaseIsNotBroughtBack() {
         server.become(always(200, lease(CREATED, CONTENT, "content")));
         assertThat(get(write(PRESENT))).contains(PRESENT);
-        assertThat(JsonParser.parse(server.requests.get(0).body()).text("metadata", "uid"))
+        assertThat(Json.parse(server.requests.get(0).body()).text("metadata", "uid"))
                 .isEqualTo("b6dd");
 
         server.become(always(201, lease(CREATED, CONTENT, "content")));

@@ -1,4 +1,4 @@
-package io.mandate.election.internal.http;
+package io.mandate.store.support;
 
 import io.mandate.election.store.StoreException;
 import java.util.concurrent.TimeUnit;
@@ -28,14 +28,20 @@ public final class BearerToken {
      * Asks for no token yet.
      *
      * @param server in messages
-     * @param source may block, and is called by one thread at a time
+     * @param source may block, and is called by one thread at a time. A token with other than visible ASCII characters
+     *     counts as its failure; blanks around it are removed
      */
     public BearerToken(String server, Supplier<String> source) {
         this.server = server;
         this.source = source;
     }
 
-    /** The first call waits for the source. Later one call does at a time, and the others get the last token. */
+    /**
+     * The present token. The first call waits for the source. Later one call does at a time, and the others get the
+     * last token, which is also used for another minute if the source fails.
+     *
+     * @throws StoreException if there is no token yet and the source fails
+     */
     public String get() {
         Read present = last;
         if (present == null) {
@@ -55,7 +61,11 @@ public final class BearerToken {
         }
     }
 
-    /** The token after one that the server has refused; the same again if the source has no other. */
+    /**
+     * The token after one that the server has refused; the same again if the source has no other. Waits for the source.
+     *
+     * @throws StoreException if the source fails
+     */
     public String instead(String refused) {
         reading.lock();
         try {

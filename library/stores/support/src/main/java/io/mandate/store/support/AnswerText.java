@@ -1,4 +1,4 @@
-package io.mandate.election.internal.http;
+package io.mandate.store.support;
 
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscriber;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * or has become a secondary, although the name or the load balancer leads to another one by now. The only way to close
  * one of its connections is to cancel a body before the client has seen its end.
  */
-public final class AnswerText implements BodySubscriber<String> {
+final class AnswerText implements BodySubscriber<String> {
     private static final int FORBIDDEN = 403;
     private static final int MISDIRECTED = 421;
     private static final int SERVER_ERROR = 500;
@@ -33,7 +33,7 @@ public final class AnswerText implements BodySubscriber<String> {
     }
 
     /** A {@link java.net.http.HttpResponse.BodyHandler}. Of an error without a length, the first part is read. */
-    public static BodySubscriber<String> of(ResponseInfo head) {
+    static BodySubscriber<String> of(ResponseInfo head) {
         int status = head.statusCode();
         return status == FORBIDDEN || status == MISDIRECTED || status >= SERVER_ERROR
                 ? new AnswerText(

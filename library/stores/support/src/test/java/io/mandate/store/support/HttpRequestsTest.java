@@ -1,4 +1,4 @@
-package io.mandate.election.internal.http;
+package io.mandate.store.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

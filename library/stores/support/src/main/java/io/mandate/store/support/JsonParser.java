@@ -1,4 +1,4 @@
-package io.mandate.store.kubernetes;
+package io.mandate.store.support;
 
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -71,13 +71,13 @@ final class JsonParser {
                 expect(':');
                 members.put(name, value());
             });
-            return Json.of(members);
+            return Json.ofObject(members);
         }
         if (skip('[')) {
             parts(']', () -> members.put(String.valueOf(members.size()), value()));
-            return Json.of(members);
+            return Json.ofArray(members);
         }
-        return skip('"') ? Json.of(string()) : numberOrLiteral();
+        return skip('"') ? Json.ofText(string()) : numberOrLiteral();
     }
 
     /** Parses what stands between commas, and the end. */
@@ -100,7 +100,7 @@ final class JsonParser {
             throw unexpected();
         }
         at = word.end();
-        return word.group().equals("null") ? Json.ABSENT : Json.of(word.group());
+        return word.group().equals("null") ? Json.ABSENT : Json.ofText(word.group());
     }
 
     /** Parses what follows the opening quotation mark. */

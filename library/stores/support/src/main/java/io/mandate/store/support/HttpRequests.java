@@ -1,4 +1,4 @@
-package io.mandate.election.internal.http;
+package io.mandate.store.support;
 
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Iterator;
@@ -30,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends requests to the server of a store, each once and within a time limit. Thread-safe.
  *
- * <p>A request has a thread and a connection while it is under way. There are few, and further requests wait: servers
- * limit the connections from a host, for all processes there, as Consul's agents do to 200.
+ * <p>A request has a thread and a connection while it is under way. There are {@value #UNDER_WAY_MAX} for leases and as
+ * many for other records, and further requests wait: servers limit the connections from a host, for all processes
+ * there, as Consul's agents do to 200.
  */
 public final class HttpRequests implements AutoCloseable {
     /** For leases, and as many for other records. */
@@ -62,10 +64,11 @@ public final class HttpRequests implements AutoCloseable {
      *
      * @param store its name in messages
      * @param threadName what the names of threads begin with
-     * @param timeout after which a request fails
+     * @param timeout after which a request fails, including its wait for a connection; above zero
      * @param tls whom to trust; null for the settings of the JVM
      * @param remedy what to do about a request without an answer, in words: a {@link TimeoutException}, an
      *     {@link javax.net.ssl.SSLException}, or another failure of the connection
+     * @throws IllegalArgumentException if the timeout is not above zero
      */
     public HttpRequests(
             String store,
@@ -73,6 +76,10 @@ public final class HttpRequests implements AutoCloseable {
             Duration timeout,
             @Nullable SSLContext tls,
             Function<Throwable, String> remedy) {
+        if (timeout.compareTo(Duration.ZERO) <= 0) {
+            throw new IllegalArgumentException(
+                    "requests to " + store + " cannot have a timeout of " + timeout + ": choose one above zero");
+        }
         this.store = store;
         this.timeout = timeout;
         this.tls = tls;
@@ -111,7 +118,21 @@ public final class HttpRequests implements AutoCloseable {
                 BodyPublishers.ofInputStream(() -> streams.hasNext() ? streams.next() : null), body.length);
     }
 
-    /** Runs a task on a thread of this object, which closing interrupts. After closing it runs here, and fails. */
+    /**
+     * Reads a body as text, as {@link #ask} does, for an adapter with an {@link HttpClient} of its own. After the
+     * status 403, 421 or 5xx it closes the connection, so that the next request may reach another server; of such an
+     * answer without a length only the first part is read.
+     */
+    public static BodyHandler<String> text() {
+        return AnswerText::of;
+    }
+
+    /**
+     * Runs a task, such as the long polls of a watch, on a thread of this object, which closing interrupts. After
+     * closing it runs on the calling thread, where its requests fail.
+     *
+     * @throws StoreException if all {@value #THREADS_MAX} threads are busy
+     */
     public void start(Runnable task) {
         try {
             threads.execute(task);
@@ -143,7 +164,7 @@ public final class HttpRequests implements AutoCloseable {
                         http(); // After closing, nobody is asked for a token.
                         HttpRequest made = request.get();
                         if (!answer.isDone()) {
-                            answer.complete(askNow(made, endNanos - System.nanoTime()));
+                            answer.complete(askNow(made, Duration.ofNanos(endNanos - System.nanoTime())));
                         }
                     } catch (RuntimeException failed) {
                         answer.completeExceptionally(failed);
@@ -160,16 +181,17 @@ public final class HttpRequests implements AutoCloseable {
     }
 
     /**
-     * As {@link #ask}, on the present thread, and with another limit.
+     * As {@link #ask}, on the present thread, and without waiting for other requests.
      *
-     * @throws StoreException without an answer
+     * @param limit takes the place of the timeout
+     * @throws StoreException without an answer, or if the thread is interrupted
      */
-    public HttpResponse<String> askNow(HttpRequest request, long limitNanos) {
+    public HttpResponse<String> askNow(HttpRequest request, Duration limit) {
         HttpClient used = http();
         long sentNanos = System.nanoTime();
         CompletableFuture<HttpResponse<String>> answer = used.sendAsync(request, AnswerText::of);
         try {
-            HttpResponse<String> response = answer.get(limitNanos, TimeUnit.NANOSECONDS);
+            HttpResponse<String> response = answer.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
             answered(used);
             return response;
         } catch (TimeoutException silent) {
@@ -192,6 +214,7 @@ public final class HttpRequests implements AutoCloseable {
         return http;
     }
 
+    /** Whether {@link #close} was called. */
     public synchronized boolean isClosed() {
         return http == null;
     }
@@ -226,6 +249,7 @@ public final class HttpRequests implements AutoCloseable {
                 : new StoreException(store + " cannot be reached (" + cause + "): " + remedy.apply(cause), cause);
     }
 
+    /** Fails the requests that are under way or wait, and ends the threads. Harmless when repeated. */
     @Override
     public void close() {
         HttpClient last;

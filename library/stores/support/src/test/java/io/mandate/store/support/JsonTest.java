@@ -1,4 +1,4 @@
-package io.mandate.store.kubernetes;
+package io.mandate.store.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JsonTest {
     @Test
     void valuesAreFoundByTheirPath() {
-        Json json = JsonParser.parse("""
+        Json json = Json.parse("""
                 { "metadata": {"name": "billing", "labels": {}, "fields": [ {"time": "2026"}, [], -1.5e+3 ]},
                   "spec" : { "": 0, "exists": true } }
                 """);
@@ -27,7 +27,7 @@ class JsonTest {
 
     @Test
     void nullIsAsAbsentAsWhatIsNotThere() {
-        Json json = JsonParser.parse("{\"none\": null, \"text\": \"a\"}");
+        Json json = Json.parse("{\"none\": null, \"text\": \"a\"}");
 
         assertThat(json.get("none")).isSameAs(Json.ABSENT);
         assertThat(json.get("missing", "below")).isSameAs(Json.ABSENT);
@@ -36,8 +36,24 @@ class JsonTest {
     }
 
     @Test
+    void anObjectHasItsNullMembersAndNoElements() {
+        Json json = Json.parse("{\"0\": null}");
+
+        assertThat(json.has("0")).isTrue();
+        assertThat(json.has("1")).isFalse();
+        assertThat(json.elements()).isEmpty();
+    }
+
+    @Test
+    void aNumberIsNotWrittenAsAString() {
+        assertThatThrownBy(() -> Json.write(Map.of("seconds", 15)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("'seconds'");
+    }
+
+    @Test
     void escapedCharactersAreRead() {
-        assertThat(JsonParser.parse("\" \\\"\\\\\\/\\b\\f\\n\\r\\t\\u00fC\\ud83d\\ude42é \"")
+        assertThat(Json.parse("\" \\\"\\\\\\/\\b\\f\\n\\r\\t\\u00fC\\ud83d\\ude42é \"")
                         .text())
                 .isEqualTo(" \"\\/\b\f\n\r\tü🙂é ");
     }
@@ -51,7 +67,7 @@ class JsonTest {
         String json =
                 Json.write(Map.of("object", Map.of("a", every, "b", ""), "\"name\"\n", "value", "none", Map.of()));
 
-        Json read = JsonParser.parse(json);
+        Json read = Json.parse(json);
         assertThat(read.text("object", "a")).isEqualTo(every.toString());
         assertThat(read.text("\"name\"\n")).isEqualTo("value");
         assertThat(json).startsWith("{\"\\\"name\\\"\\u000a\":\"value\",\"none\":{},\"object\":{\"a\":\"🙂\\u0000");
@@ -97,20 +113,20 @@ class JsonTest {
                 "<html>"
             })
     void whatIsNoJsonIsRefused(String text) {
-        assertThatThrownBy(() -> JsonParser.parse(text))
+        assertThatThrownBy(() -> Json.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageMatching("unexpected '(?s:.)' at character \\d+|it ends too early");
     }
 
     @Test
     void thePlaceOfAMistakeIsNamed() {
-        assertThatThrownBy(() -> JsonParser.parse("{\"a\": <")).hasMessage("unexpected '<' at character 6");
+        assertThatThrownBy(() -> Json.parse("{\"a\": <")).hasMessage("unexpected '<' at character 6");
     }
 
     @Test
     void aHundredLevelsAreReadAndMoreAreRefused() {
-        assertThat(JsonParser.parse("[".repeat(100) + "]".repeat(100)).text()).isEmpty();
-        assertThatThrownBy(() -> JsonParser.parse("[".repeat(100_000)))
+        assertThat(Json.parse("[".repeat(100) + "]".repeat(100)).text()).isEmpty();
+        assertThatThrownBy(() -> Json.parse("[".repeat(100_000)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("100 levels");
     }
