@@ -1,5 +1,6 @@
 package io.mandate.store.azure;
 
+import io.mandate.store.support.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -15,8 +16,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +38,6 @@ final class ManagedIdentity implements Supplier<String> {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
     private static final int OK = 200;
     private static final int SHOWN_CHARS_MAX = 200;
-
-    private static final Pattern TOKEN = Pattern.compile("\"access_token\"\\s*:\\s*\"([^\"\\\\]+)\"");
-    private static final Pattern LIFE_SECONDS = Pattern.compile("\"expires_in\"\\s*:\\s*\"?([0-9]{1,9})\\b");
-    private static final Pattern END_SECONDS = Pattern.compile("\"expires_on\"\\s*:\\s*\"?([0-9]{1,18})\\b");
 
     private record Token(String value, long renewalNanos) {}
 
@@ -89,22 +84,35 @@ final class ManagedIdentity implements Supplier<String> {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", closed);
         }
-        long lifeSeconds = number(LIFE_SECONDS, body);
-        if (lifeSeconds == 0) {
-            lifeSeconds = number(END_SECONDS, body) - TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
-        }
-        Matcher token = TOKEN.matcher(body);
-        if (!token.find()) {
+        Json grant = parse(body);
+        String token = grant.text("access_token");
+        if (token.isEmpty()) {
             throw new IllegalStateException(request.uri().getHost()
                     + " answered without an access token: see whether this is the address of an identity service");
         }
-        return new Token(token.group(1), System.nanoTime() + TimeUnit.SECONDS.toNanos(lifeSeconds) / 2);
+        long lifeSeconds = seconds(grant.text("expires_in"));
+        if (lifeSeconds == 0) {
+            lifeSeconds =
+                    seconds(grant.text("expires_on")) - TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+        }
+        return new Token(token, System.nanoTime() + TimeUnit.SECONDS.toNanos(lifeSeconds) / 2);
     }
 
-    /** The first group of a pattern; 0 if it is not there. */
-    private static long number(Pattern pattern, String text) {
-        Matcher found = pattern.matcher(text);
-        return found.find() ? Long.parseLong(found.group(1)) : 0;
+    private static Json parse(String body) {
+        try {
+            return Json.parse(body);
+        } catch (IllegalArgumentException foreign) {
+            return Json.ABSENT;
+        }
+    }
+
+    /** The services write seconds as numbers or as strings; 0 for anything else. */
+    private static long seconds(String text) {
+        try {
+            return Math.max(0, (long) Double.parseDouble(text));
+        } catch (NumberFormatException none) {
+            return 0;
+        }
     }
 
     private HttpRequest.Builder request() {

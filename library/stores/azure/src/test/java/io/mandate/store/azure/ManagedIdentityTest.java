@@ -119,4 +119,29 @@ class ManagedIdentityTest {
                 .isThrownBy(identity::get)
                 .withMessageContainingAll("no managed identity is found", "use a key, a signature or a token");
     }
+
+    @Test
+    void onlyTheMembersOfTheAnswerItselfCountAndTheirEscapesAreRead() throws IOException {
+        String answer = """
+                {"former": {"access_token": "old", "expires_in": 0}, "access_token": "a\\/b", "expires_in": 3600}
+                """;
+        try (ScriptedServer service = new ScriptedServer(200, "", answer)) {
+            ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
+
+            assertThat(identity.get()).isEqualTo("a/b");
+            assertThat(identity.get()).isEqualTo("a/b");
+            assertThat(service.asked()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aPageThatIsNoJsonHasNoToken() throws IOException {
+        try (ScriptedServer service = new ScriptedServer(200, "", "<p>Example: \"access_token\": \"abc\"</p>")) {
+            ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
+
+            assertThatIllegalStateException()
+                    .isThrownBy(identity::get)
+                    .withMessageContaining("without an access token");
+        }
+    }
 }

@@ -110,11 +110,17 @@ final class ConsulRecords implements CasStore {
     }
 
     private List<KvEntry> entries(String request, HttpResponse<String> answer) {
-        // A proxy may answer with a page of its own.
-        if (answer.statusCode() != OK || !answer.body().contains("\"Results\"")) {
+        if (answer.statusCode() != OK) {
             throw failure(request, answer);
         }
-        return KvEntry.parse(answer.body());
+        try {
+            return KvEntry.parse(answer.body());
+        } catch (IllegalArgumentException foreign) {
+            // A proxy may answer with a page of its own.
+            StoreException failed = failure(request, answer);
+            failed.addSuppressed(foreign);
+            throw failed;
+        }
     }
 
     private StoreException failure(String request, HttpResponse<String> answer) {

@@ -1,6 +1,7 @@
 package io.mandate.store.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import org.junit.jupiter.api.Test;
 
@@ -30,5 +31,23 @@ class KvEntryTest {
         assertThat(KvEntry.parse(indented)).containsExactly(new KvEntry("mandate/keys/2.record", "", "13"));
         assertThat(KvEntry.parse("{\"Results\":[],\"Errors\":null,\"Index\":0}"))
                 .isEmpty();
+    }
+
+    /** A gateway that encodes the answer anew may escape slashes, and Base64 has them too. */
+    @Test
+    void escapesAndBracesInStringsAreRead() {
+        String json = """
+                {"Results": [{"KV": {"Key" : "a\\/{b}\\u0026.record", "Value": "Pz8\\/", "ModifyIndex": 7}}]}
+                """;
+
+        assertThat(KvEntry.parse(json)).containsExactly(new KvEntry("a/{b}&.record", "???", "7"));
+    }
+
+    @Test
+    void anAnswerThatIsCutOffOrForeignIsNotTakenForOneWithoutRecords() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> KvEntry.parse("{\"Results\":[{\"KV\":{\"Key\":\"mandate/leases/1.record\","));
+        assertThatIllegalArgumentException().isThrownBy(() -> KvEntry.parse("{\"page\":{\"Results\":0}}"));
+        assertThat(KvEntry.parse("{\"Results\":null,\"Errors\":null}")).isEmpty();
     }
 }

@@ -14,6 +14,7 @@ import io.grpc.StatusRuntimeException;
 import io.mandate.etcdapi.AuthGrpc;
 import io.mandate.etcdapi.AuthenticateRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.store.support.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +22,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Login {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Pattern EXPIRY = Pattern.compile("\"exp\"\\s*:\\s*(\\d{1,12})");
     private static final long LOGIN_SECONDS_MAX = 10;
 
     /**
@@ -63,14 +61,15 @@ final class Login {
     }
 
     /** Half of the time that a JWT has left. */
-    private static long renewMillis(String token) {
+    static long renewMillis(String token, long nowMillis) {
         String[] parts = token.split("\\.", -1);
+        if (parts.length != 3) {
+            return RENEW_MILLIS_MAX;
+        }
         try {
-            Matcher expiry = EXPIRY.matcher(
-                    parts.length == 3
-                            ? new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8)
-                            : "");
-            long leftMillis = expiry.find() ? Long.parseLong(expiry.group(1)) * 1_000 - System.currentTimeMillis() : 0;
+            Json claims = Json.parse(new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8));
+            // Seconds, which may have a fraction (RFC 7519, section 2).
+            long leftMillis = (long) (Double.parseDouble(claims.text("exp")) * 1_000 - nowMillis);
             return leftMillis > 0 ? leftMillis / 2 : RENEW_MILLIS_MAX;
         } catch (IllegalArgumentException noJwt) {
             return RENEW_MILLIS_MAX;
@@ -120,7 +119,7 @@ final class Login {
                 latest = CompletableFuture.supplyAsync(
                         () -> {
                             String text = authenticate(channel);
-                            Token token = new Token(text, after(renewMillis(text)));
+                            Token token = new Token(text, after(renewMillis(text, System.currentTimeMillis())));
                             current.set(token);
                             return token;
                         },
