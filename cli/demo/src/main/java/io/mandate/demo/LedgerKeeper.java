@@ -4,7 +4,6 @@ import io.mandate.election.CandidateClosedException;
 import io.mandate.election.Election;
 import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
-import io.mandate.election.internal.StoppedTerm;
 import io.mandate.election.store.LeaseStore;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -56,7 +55,7 @@ public final class LedgerKeeper {
                 String line = seen.next(candidate);
                 term.requireValid(Duration.ZERO);
                 holdIfOrdered(line);
-                if (append(StoppedTerm.of(term), seen, line)) {
+                if (append(UncheckedTerm.of(term), seen, line)) {
                     report("wrote " + line);
                 } else {
                     report("missed " + line);

@@ -2,7 +2,6 @@ package io.mandate.demo;
 
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.file.FileGuard;
-import io.mandate.election.internal.StoppedTerm;
 import io.mandate.election.partition.Partition;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,7 +84,7 @@ final class PartitionLedgers {
     private static void append(Partition partition, FileLedger ledger, Ledger.Snapshot seen, String line) {
         try {
             boolean written = CompletableFuture.supplyAsync(
-                            () -> ledger.append(StoppedTerm.of(partition.term()), seen, line), WRITERS)
+                            () -> ledger.append(UncheckedTerm.of(partition.term()), seen, line), WRITERS)
                     .join();
             report((written ? "wrote " : "missed ") + partition.index() + " " + line);
         } catch (CompletionException failed) {

@@ -2,6 +2,7 @@ package io.mandate.election;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
@@ -11,6 +12,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.mandate.election.internal.TermState;
 import io.mandate.election.internal.runtime.RuntimeAccess;
 import java.time.Clock;
 import java.util.concurrent.Executor;
@@ -158,4 +160,14 @@ class ArchitectureTest {
             .resideInAPackage("org.slf4j..")
             .orShould()
             .callMethod(System.class, "nanoTime");
+
+    /** Each of the two gets its token and its end from a store. */
+    @ArchTest
+    static final ArchRule onlyElectionsAndTimedLocksMakeTerms = classes()
+            .that()
+            .implement(TermState.class)
+            .should()
+            .haveNameMatching(".*\\.(HeldTerm|LockTerm)")
+            .andShould()
+            .bePackagePrivate();
 }

@@ -7,7 +7,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
-import io.mandate.election.internal.StoppedTerm;
+import io.mandate.testkit.internal.StoppedTerm;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.mandate.verify.simulation;
 import io.mandate.election.Term;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
-import io.mandate.election.internal.StoppedTerm;
+import io.mandate.testkit.internal.StoppedTerm;
 import io.mandate.testkit.time.VirtualTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -13,7 +13,6 @@ import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.WrongElectionException;
-import io.mandate.election.internal.StoppedTerm;
 import io.mandate.election.internal.TermAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -163,7 +162,7 @@ class FileGuardTest {
     @Test
     void tokensOfAnotherElectionAreNotCompared() {
         file.write(FixedTerm.of(5), 0, bytes("one"));
-        assertThatThrownBy(() -> file.write(StoppedTerm.of("another", "another-candidate", 9), 1, bytes("two")))
+        assertThatThrownBy(() -> file.write(FixedTerm.of("another", 9), 1, bytes("two")))
                 .isInstanceOf(WrongElectionException.class)
                 .hasMessageContaining("election 'billing'")
                 .hasMessageContaining("'another'");

@@ -9,7 +9,7 @@ import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.internal.StoppedTerm;
+import io.mandate.testkit.internal.StoppedTerm;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,15 +1,17 @@
-package io.mandate.election.internal;
+package io.mandate.testkit.internal;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A term as it appears to a holder that was stopped after its last check of the deadline: always valid, until a guard
- * refuses its token. For tests and demonstrations of guards. Thread-safe.
+ * refuses its token. For tests of guards. Thread-safe.
  */
 public final class StoppedTerm implements TermState {
     private final String election;
