@@ -114,7 +114,7 @@ class PlanComparisonTest {
         long[] nanos = new long[WARM_CALLS + 1];
         for (int i = 0; i < nanos.length; i++) {
             long begin = System.nanoTime();
-            call.get();
+            T unused = call.get();
             nanos[i] = System.nanoTime() - begin;
         }
         double first = nanos[0] / 1e6;
