@@ -146,9 +146,37 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- The other tests of the tier "integration" run on Boot 4 with -Pservers. -->
+          <includes>
+            <include>**/AutoConfigurationTest.java</include>
+          </includes>
           <dependenciesToScan>io.mandate:*:test-jar</dependenciesToScan>
         </configuration>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>servers</id>
+      <properties>
+        <integrationGroups>integration | servers</integrationGroups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <includes>
+                <include>**/*Test.java</include>
+              </includes>
+              <excludes>
+                <exclude>**/AutoConfigurationTest.java</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -158,6 +158,7 @@ class CommandProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void whatAScriptHasStartedIsAskedToEndAndKilledAfterTheGrace() throws Exception {
         CompletableFuture<Integer> running = CompletableFuture.supplyAsync(() -> execute(
                 List.of("lock", "--store", url, "--ttl", "2s", "--grace", "500ms", "asked"),
@@ -180,6 +181,7 @@ class CommandProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void whatAScriptHasStartedIsAskedToEndWhenTheSupervisorIs() throws Exception {
         Process supervisor = supervisor("sigterm", "sh polite.sh s1 & sh polite.sh s2", "--ttl", TTL);
         long background = pid("s1");
@@ -194,6 +196,7 @@ class CommandProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void aKilledSupervisorTakesEveryProcessOfItsCommandWithIt() throws Exception {
         Process supervisor = supervisor(
                 "killed",
@@ -228,6 +231,7 @@ class CommandProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void aKilledSupervisorTakesItsCommandWithItWithoutSetprivAndSetsid() throws Exception {
         Path bin = programs("bare", "sh", "grep", "sleep", "mv");
         Process supervisor = start(
@@ -242,6 +246,7 @@ class CommandProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void aKilledSupervisorTakesTheCommandItselfWithItWithoutAShell() throws Exception {
         Path bin = programs("shell-less", "setpriv");
         Process supervisor = start(
@@ -281,6 +286,7 @@ class CommandProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void whatACommandSendsToItsGroupDoesNotReachTheSupervisor() throws Exception {
         List<String> ofItsOwnGroup = new ArrayList<>(List.of("setsid", "--"));
         ofItsOwnGroup.addAll(ownJvm(withScript(words("group", "--ttl", TTL), "trap : TERM; kill 0; exit 5")));
@@ -301,6 +307,7 @@ class CommandProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void theEnvironmentIsPassedOnAsItIs() throws Exception {
         Process supervisor = start(
                 ownJvm(List.of(
@@ -335,6 +342,7 @@ class CommandProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void aCommandInATerminalKeepsItAndIsInterruptedByIt() throws Exception {
         ExternalTool.SCRIPT.path();
         String quoted = String.join(

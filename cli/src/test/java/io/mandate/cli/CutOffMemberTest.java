@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that accepts connections but cannot serve must not be taken for the store. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class CutOffMemberTest {
     @TempDir

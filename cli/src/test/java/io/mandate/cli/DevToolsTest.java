@@ -27,7 +27,7 @@ class DevToolsTest {
             done
             reports=${module:-verify}/target/surefire-reports
             mkdir -p "$reports"
-            for test in PlainTest TwiceTest DiskTest HourTest; do
+            for test in PlainTest TwiceTest DiskTest EtcdTest HeirTest HourTest; do
                 echo '<testsuite name="t" tests="2" errors="0" skipped="1" failures="0">' >"$reports/TEST-a.$test.xml"
             done
             """;
@@ -43,6 +43,8 @@ class DevToolsTest {
         test("server", "TwiceTest", "");
         test("stores/etcd", "TwiceTest", "");
         test("stores/etcd", "DiskTest", "@Tag(\"integration\")");
+        test("stores/etcd", "EtcdTest", "@Tag(\"servers\")");
+        test("stores/etcd", "HeirTest", "class Heir extends DiskTest {}");
         test("verify", "HourTest", "@Tag(\"long\")");
         program("mvn", MAVEN);
         program("java", "echo \"java $*\"");
@@ -77,6 +79,8 @@ class DevToolsTest {
         "PlainTest, -pl server, ' test', -Dtest=PlainTest",
         "DiskTest, -pl stores/etcd, ' verify', -DskipUnitTests",
         "DiskTest#whole, -pl stores/etcd, ' verify', -Plong",
+        "EtcdTest, -pl stores/etcd, ' verify', '-DintegrationExcludedGroups=long '",
+        "HeirTest, -pl stores/etcd, ' verify', -DskipUnitTests",
         "HourTest, -pl verify, ' verify', -Plong",
         "io.mandate.etcd.TwiceTest, -pl stores/etcd, ' test', -Dtest=io.mandate.etcd.TwiceTest"
     })

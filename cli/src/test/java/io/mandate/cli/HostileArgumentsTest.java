@@ -169,6 +169,7 @@ class HostileArgumentsTest {
                 "prepare now",
                 "nonsense"
             })
+    @Tag("servers")
     void whatCannotBeMeantIsWrongUsage(String line) throws Exception {
         assertExplained(run(line), ExitCode.USAGE);
     }
@@ -206,6 +207,7 @@ class HostileArgumentsTest {
                 "drain host --of absent",
                 "drain EMPTY --of absent"
             })
+    @Tag("servers")
     void whatTheStoreOrTheLibraryRefusesIsExplained(String line) throws Exception {
         String[] at = {"--endpoints", endpoint, "--timeout", "30s"};
         List<String> words = new ArrayList<>(List.of(line.split(" ", -1)));
@@ -214,6 +216,7 @@ class HostileArgumentsTest {
     }
 
     @Test
+    @Tag("servers")
     void everyCommandExplainsItself() throws Exception {
         for (CommandLine command : Main.commandLine().getSubcommands().values()) {
             if (!command.getCommandSpec().usageMessage().hidden()) {

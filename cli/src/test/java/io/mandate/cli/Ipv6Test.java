@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Nodes and commands on an IPv6 address. They run in JVMs of their own, because the JVM of the tests may prefer IPv4.
  */
-@Tag("integration")
+@Tag("servers")
 @Timeout(180)
 class Ipv6Test {
     private static final int NODES = 3;

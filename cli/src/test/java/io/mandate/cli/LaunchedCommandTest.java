@@ -110,6 +110,7 @@ class LaunchedCommandTest {
     }
 
     @Test
+    @Tag("servers")
     void namesOutsideAsciiAreKeptApartAndPrintedAsTheyWereGiven() throws Exception {
         ShellScript.Outcome outcome = run(Map.of("LC_ALL", "C"), """
                 $mandate put names/müller 'größe ℵ 🗝' $endpoints
@@ -123,6 +124,7 @@ class LaunchedCommandTest {
     }
 
     @Test
+    @Tag("servers")
     void outputThatCannotBeWrittenIsNoSuccess() throws Exception {
         ShellScript.Outcome outcome = run(Map.of(), """
                 $mandate put written v $endpoints >&-
@@ -134,6 +136,7 @@ class LaunchedCommandTest {
     }
 
     @Test
+    @Tag("servers")
     void leaderStopsWatchingWhenNobodyReads() throws Exception {
         ShellScript.Outcome outcome = run(Map.of(), """
                 mkfifo leaders
@@ -147,6 +150,7 @@ class LaunchedCommandTest {
     }
 
     @Test
+    @Tag("servers")
     void aCommandReadsNothingWhereTheCallerClosedItsInput() throws Exception {
         ShellScript.Outcome outcome = run(Map.of(), "$mandate run --election closed $store -- cat <&-");
         assertThat(outcome.out()).isEmpty();
@@ -200,6 +204,7 @@ class LaunchedCommandTest {
     }
 
     @Test
+    @Tag("servers")
     void onlyATerminalGetsColourAndProgress() throws Exception {
         assertThat(atTerminal("$mandate snapshot save saved $endpoints"))
                 .containsSubsequence("saving [####################] 100%", Terminal.CLEAR_LINE + "\u001b[1mSAVED");
@@ -211,6 +216,7 @@ class LaunchedCommandTest {
     }
 
     @Test
+    @Tag("servers")
     void commandsThatLeadPrintTheirTermsForScripts() throws Exception {
         ShellScript.Outcome outcome = run(Map.of(), """
                 mkfifo terms
@@ -228,6 +234,7 @@ class LaunchedCommandTest {
     }
 
     @Test
+    @Tag("servers")
     void topFitsTheTerminalEndsWithAKeyAndLeavesItsModesAsTheyWere() throws Exception {
         ExternalTool.ZSH.path();
         ShellScript.Outcome shown = run(Map.of("TERM", "xterm"), """

@@ -301,6 +301,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("servers")
     void prepareInAPlaceThatCannotBeWrittenSaysSo() throws Exception {
         boolean asRoot = run("id -u").out().strip().equals("0");
         // Root can write everywhere.

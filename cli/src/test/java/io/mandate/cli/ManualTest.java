@@ -52,6 +52,7 @@ class ManualTest {
         "zsh, -f, fpath=($PWD/zsh/vendor-completions $fpath); autoload compinit; compinit -uD",
         "zsh, -f, autoload compinit; compinit -uD; source zsh/vendor-completions/_mandate"
     })
+    @Tag("servers")
     void theTabKeyCompletes(String shell, String bare, String load) throws Exception {
         ExternalTool.ZSH.path();
         ExternalTool.BASH.path();
@@ -69,6 +70,7 @@ class ManualTest {
     }
 
     @Test
+    @Tag("servers")
     void fishOffersTheSame() throws Exception {
         ExternalTool.FISH.path();
         ShellScript.Outcome offered = ShellScript.run(
@@ -95,6 +97,7 @@ class ManualTest {
     }
 
     @Test
+    @Tag("servers")
     void allPagesAreWellFormedAndHaveTheTextsOfTheHelp() throws Exception {
         ExternalTool.MANDOC.path();
         ShellScript.Outcome shown = ShellScript.run(directory, Map.of(), """

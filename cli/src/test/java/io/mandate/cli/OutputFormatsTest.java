@@ -135,6 +135,7 @@ class OutputFormatsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"json", "simple"})
+    @Tag("servers")
     void resultsKeepTheirForm(String format) throws Exception {
         try (OneNode node = OneNode.start(directory);
                 OneNode other = OneNode.start(directory.resolve("other"))) {

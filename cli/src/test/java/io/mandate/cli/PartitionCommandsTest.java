@@ -106,6 +106,7 @@ class PartitionCommandsTest {
     }
 
     @Test
+    @Tag("servers")
     void aDrainedMemberOwnsNothingWhenTheCommandReturnsAndTakesItsShareAfterUndo() throws Exception {
         try (PartitionMembership ada = join("drained", "ada");
                 PartitionMembership bob = join("drained", "bob")) {

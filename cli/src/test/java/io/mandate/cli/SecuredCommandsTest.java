@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of docs/server/security.md, on a node with TLS. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(180)
 class SecuredCommandsTest {
     @TempDir

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A watch of a cluster of three nodes that stop and restart. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(180)
 class WatchResumesTest {
     private static final int NODES = 3;

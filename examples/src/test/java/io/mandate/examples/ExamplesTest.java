@@ -56,6 +56,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("servers")
     void anApplicationRunsOnTheClassPathWithANodeOfItsOwn() throws Exception {
         List<String> command = List.of("-cp", Example.jars("embedded"), "com.example.embedded.Report");
 
@@ -77,6 +78,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("servers")
     void consumersCountEachNumberOnceThoughOneIsKilled() throws Exception {
         try (StoreProcess one = consumer("one");
                 StoreProcess two = consumer("two")) {

@@ -60,7 +60,7 @@ class SpringBootExampleTest {
 
     /** As during an upgrade, both lines of Boot are in one election. */
     @Test
-    @Tag("integration")
+    @Tag("servers")
     void theJobRunsOnceForEachSlotThroughAPauseAStopAndAKill() throws Exception {
         start("spring-boot", "spring-boot-3", "spring-boot");
         pauseLeader();

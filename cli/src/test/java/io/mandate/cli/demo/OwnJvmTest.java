@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 @DisabledOnOs(OS.WINDOWS)
-@Tag("integration")
+@Tag("servers")
 class OwnJvmTest {
     private static final String SHARED = "mandate.sharedJvmOptions";
 

@@ -1,8 +1,10 @@
 package io.mandate.testkit;
 
 import io.mandate.election.store.LeaseStore;
+import org.junit.jupiter.api.Tag;
 
 /** A connection that is not paused passes the conformance suite. */
+@Tag("servers")
 class PausableStoreConformanceTest extends StoreConformance {
     private final InMemoryStore memory = SimulatedStore.inMemory();
 

@@ -164,6 +164,7 @@ class StoreConformanceTest {
 
     @ParameterizedTest
     @MethodSource("convictions")
+    @Tag("servers")
     void everyPlantedFaultIsDetected(Conviction conviction) throws Exception {
         for (String check : conviction.checks) {
             assertThat(run(check, conviction.breaking))

@@ -9,12 +9,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RangeIndexTest {
     private record Entry(KeyRange keys, int value) {}
 
     @Test
+    @Tag("servers")
     void findsExactlyTheRangesThatALinearScanFinds() {
         for (long seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);

@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random histories, watchers and sinks; every message is compared with the full list of events (S5). */
+@Tag("servers")
 class WatchPropertyTest {
     private static final int SEEDS = 1_500;
     private static final int STEPS = 120;

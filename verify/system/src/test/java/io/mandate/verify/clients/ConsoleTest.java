@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The console of real nodes, in a real browser. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(600)
 class ConsoleTest {
     @AutoClose

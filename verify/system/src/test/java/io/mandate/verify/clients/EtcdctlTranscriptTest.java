@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * etcdctl prints the same for three nodes of Mandate as for three nodes of etcd. The transcripts are kept in
  * {@code target/etcdctl-transcripts}.
  */
-@Tag("integration")
+@Tag("servers")
 @Timeout(300)
 class EtcdctlTranscriptTest {
     @TempDir

@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * jetcd, which knows nothing of Mandate, on three nodes: each of its services, and all of them while the leader is
  * killed.
  */
-@Tag("integration")
+@Tag("servers")
 @Timeout(180)
 class JetcdTest {
     private static final long ANSWER_SECONDS_MAX = 30;

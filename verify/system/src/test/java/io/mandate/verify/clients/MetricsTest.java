@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Mandate serves each metric of etcd with the same type, or docs/server/etcd-compatibility.md says why not; never both.
  */
-@Tag("integration")
+@Tag("servers")
 @Timeout(300)
 class MetricsTest {
     private static final Path COMPATIBILITY = Path.of("../../docs/server/etcd-compatibility.md");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * etcdctl prints the same for Mandate as for etcd, with certificates, users and roles. Both transcripts are kept in
  * {@code target/etcdctl-transcripts}.
  */
-@Tag("integration")
+@Tag("servers")
 @Timeout(600)
 class SecurityTranscriptTest {
     /** Each line has the name of a certificate, and a command. */

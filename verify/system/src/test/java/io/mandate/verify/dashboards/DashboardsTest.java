@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("integration")
+@Tag("servers")
 @Timeout(300)
 class DashboardsTest {
     @TempDir

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the same requests to a real etcd and to Mandate, one node each. etcd's answers are the specification. */
-@Tag("integration")
+@Tag("servers")
 class EtcdDifferentialTest {
     private static final int DIFFERENCES_MAX = 10;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the same requests of users to a real etcd and to Mandate, over gRPC and through their JSON gateways. */
-@Tag("integration")
+@Tag("servers")
 class UsersDifferentialTest {
     private static final int DIFFERENCES_MAX = 10;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes of etcd pass the conformance suite of stores. */
-@Tag("integration")
+@Tag("servers")
 class EtcdClusterConformanceTest extends StoreConformance {
     @TempDir
     private static Path directory;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes of Mandate pass the conformance suite of stores. */
-@Tag("integration")
+@Tag("servers")
 class MandateClusterConformanceTest extends StoreConformance {
     @TempDir
     private static Path directory;

@@ -102,6 +102,7 @@ class PausedLeaderTest {
     @ParameterizedTest
     @EnumSource
     @Timeout(120)
+    @Tag("servers")
     void withoutAGuardItIsNotRefused(Resource resource) throws Exception {
         assertAccepted(mandate(), resource, 1);
     }
@@ -124,6 +125,7 @@ class PausedLeaderTest {
 
     @Test
     @Timeout(120)
+    @Tag("servers")
     void theElectionMayBeOnAnotherStore() throws Exception {
         assertGuardNeeded(OtherStore.POSTGRESQL, 1);
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * An outage of a part of the store, or of all of it for less than the time to live, ends no term. A longer outage does,
  * and afterwards the candidate campaigns again by itself.
  */
-@Tag("integration")
+@Tag("servers")
 class StoreOutageTest {
     private static final Duration TTL = Duration.ofSeconds(4);
     private static final long SECONDS_MAX = 60;

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The two rehearsals of docs/server/backup.md: all disks are lost, and the majority is. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(600)
 class DisasterTest {
     @TempDir

@@ -35,6 +35,7 @@ class KillLoopTest {
      */
     @Test
     @Timeout(600)
+    @Tag("servers")
     void faultsOfEachKindUnderLoadLoseNothingAndTellNothingOld() {
         run(
                 ServerKind.MANDATE,
@@ -69,6 +70,7 @@ class KillLoopTest {
     /** Plants old reads, to show that the checker detects them. */
     @Test
     @Timeout(180)
+    @Tag("servers")
     void oldReadsAreConvicted() {
         long seed = System.nanoTime();
         try (ProcessCluster cluster = ProcessCluster.of(TestedServer.of(ServerKind.MANDATE), 3, directory)

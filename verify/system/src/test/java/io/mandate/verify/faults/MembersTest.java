@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Members come, go and move while clients write, and no acknowledged write is lost. {@code -Dmembers.seed} and
  * {@code -Dmembers.replacements} set the seed and the length of the long test.
  */
-@Tag("integration")
+@Tag("servers")
 class MembersTest {
     private static final int CLIENTS = 32;
     private static final int KEYS = 300;

@@ -59,6 +59,7 @@ class OutageTest {
     Path directory;
 
     @Test
+    @Tag("servers")
     void lonelyNodeRefusesInTimeTellsThatNobodyLeadsAndServesAgain() throws Exception {
         lonelyNodeRefusesInTimeAndServesAgain(ServerKind.MANDATE);
     }
@@ -117,6 +118,7 @@ class OutageTest {
     }
 
     @Test
+    @Tag("servers")
     void nodeThatMissedMoreThanTheLogHoldsIsBroughtBackBySnapshot() {
         nodeThatMissedMoreThanTheLogHoldsIsBroughtBackBySnapshot(ServerKind.MANDATE);
     }
@@ -173,6 +175,7 @@ class OutageTest {
      * etcd lets a wiped member come back and vote again, which can lose acknowledged writes, so only Mandate is tested.
      */
     @Test
+    @Tag("servers")
     void wipedNodeIsRefusedUntilToldThatItsDiskWasLost() {
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), 3, directory).start()) {
@@ -200,6 +203,7 @@ class OutageTest {
     }
 
     @Test
+    @Tag("servers")
     void nodeWithTheDiskOfAnotherMemberIsRefused() throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), 3, directory).start()) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The harness itself, tested with etcd. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class ProcessClusterTest {
     @TempDir

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class ElectionSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 20_000);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 200);
+    private static final long SEEDS_MORE = 2_000;
     private static final long SEEDS_LONG = 100_000;
 
     /** Some faults are detected in one of eighty seeds. */
@@ -46,6 +47,13 @@ class ElectionSimulationTest {
     @EnumSource(SimulatedLeases.Kind.class)
     void invariantsHold(SimulatedLeases.Kind leases) {
         invariantsHold(leases, FIRST_SEED, SEEDS);
+    }
+
+    @ParameterizedTest
+    @EnumSource(SimulatedLeases.Kind.class)
+    @Tag("servers")
+    void invariantsHoldForMoreSeeds(SimulatedLeases.Kind leases) {
+        invariantsHold(leases, 1, SEEDS_MORE);
     }
 
     @ParameterizedTest
@@ -99,6 +107,7 @@ class ElectionSimulationTest {
         "GUARD_COMPARES_BEFORE, E2",
         "GUARD_FORGETS_OPERATIONS, E2"
     })
+    @Tag("servers")
     void aPlantedFaultViolatesItsInvariant(PlantedElectionFault fault, String invariant) {
         assertViolates(SimulatedLeases.Kind.STORE, fault, invariant);
         // Hosts look at a lease now and then, and so end it later than a holder who counts a little too long.

@@ -12,7 +12,13 @@ import org.junit.jupiter.api.Test;
 class LoadSimulationTest {
     @Test
     void invariantsHold() {
-        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("load.seeds", 500));
+        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("load.seeds", 100));
+    }
+
+    @Test
+    @Tag("servers")
+    void invariantsHoldForMoreSeeds() {
+        invariantsHold(1, 500);
     }
 
     @Test

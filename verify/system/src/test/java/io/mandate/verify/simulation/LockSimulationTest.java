@@ -12,7 +12,13 @@ import org.junit.jupiter.api.Test;
 class LockSimulationTest {
     @Test
     void invariantsHold() {
-        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("locks.seeds", 1_000));
+        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("locks.seeds", 200));
+    }
+
+    @Test
+    @Tag("servers")
+    void invariantsHoldForMoreSeeds() {
+        invariantsHold(1, 1_000);
     }
 
     @Test

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class PartitionSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("partitions.seeds", 500);
+    private static final long SEEDS = Long.getLong("partitions.seeds", 100);
+    private static final long SEEDS_MORE = 500;
     private static final long SEEDS_LONG = 100_000;
     private static final long SEEDS_PER_FAULT = 150;
 
@@ -100,6 +101,12 @@ class PartitionSimulationTest {
     }
 
     @Test
+    @Tag("servers")
+    void invariantsHoldForMoreSeeds() {
+        invariantsHold(1, SEEDS_MORE);
+    }
+
+    @Test
     @Tag("long")
     void invariantsHoldForManySeeds() {
         invariantsHold(1_000_000, SEEDS_LONG);
@@ -118,6 +125,7 @@ class PartitionSimulationTest {
         "GUARD_COMPARES_BEFORE, E2",
         "GUARD_FORGETS_OPERATIONS, E2"
     })
+    @Tag("servers")
     void aPlantedFaultViolatesItsInvariant(PlantedPartitionFault fault, String invariant) {
         List<String> violations = LongStream.range(0, SEEDS_PER_FAULT)
                 .parallel()

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,7 @@ class ReplayTest {
     }
 
     @Test
+    @Tag("servers")
     void tracingChangesNothing() {
         for (long seed = 0; seed < 10; seed++) {
             for (SimulatedLeases.Kind leases : SimulatedLeases.Kind.values()) {

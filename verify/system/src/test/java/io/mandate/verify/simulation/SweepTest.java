@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ class SweepTest {
     }
 
     @Test
+    @Tag("servers")
     void eachKindHasALineOfTotals() {
         assertThat(sweep("all 7 2")).isEqualTo(Replay.HELD);
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Emulated leases in virtual time, on records that answer at once. */
@@ -348,6 +349,7 @@ class EmulatedLeasesTest {
 
     /** Locks that are named by an id come and go. */
     @Test
+    @Tag("servers")
     void recordsDoNotGrowWithTheNamesThatCameAndWent() {
         for (int i = 0; i < 100_000; i++) {
             Entry entry = ((CasResult.Written) get(holder.compareAndSet("locks/" + i + "/k", 0, "v", 0))).entry();

@@ -41,6 +41,7 @@ class FileWriterProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void everyAcknowledgedIncrementOfSeveralProcessesIsThere() throws Exception {
         int times = 40;
         List<WriterChild> children = new ArrayList<>();
@@ -62,6 +63,7 @@ class FileWriterProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void aKilledWriterLeavesWhatWasAcknowledgedOrOneMore() throws Exception {
         killWriters(5);
     }
@@ -120,6 +122,7 @@ class FileWriterProcessesTest {
     @EnumSource(
             value = WriteStep.class,
             names = {"LINKED", "OVERTAKEN", "COPY_LOOKED", "COPY_FORCED"})
+    @Tag("servers")
     void aLeaderThatWasStoppedAfterItsWriteUndoesNothing(WriteStep step) throws Exception {
         FilesForTests.increment(file, FixedTerm.of(1));
         try (WriterChild stale = WriterChild.start(directory, "stop", path.toString(), "5", step.name())) {
@@ -145,6 +148,7 @@ class FileWriterProcessesTest {
     }
 
     @Test
+    @Tag("servers")
     void aVersionIsForcedBeforeItIsNamedAndItsNameBeforeItIsAcknowledged() throws Exception {
         assertThat(Path.of("/usr/bin/strace"))
                 .as("strace is not installed: run verify/servers/install")

@@ -207,6 +207,7 @@ class LostAnswerTest {
     }
 
     @Test
+    @Tag("servers")
     void aServerThatNeverAnswersLeavesTheOutcomeUnknown() throws Exception {
         server.everyPut = DROP;
 
@@ -239,6 +240,7 @@ class LostAnswerTest {
     }
 
     @Test
+    @Tag("servers")
     void aServerThatIsNotThereWasCertainlyNotWrittenTo() {
         server.close();
 
@@ -248,6 +250,7 @@ class LostAnswerTest {
     }
 
     @Test
+    @Tag("servers")
     void aConflictIsTriedAgainAndForEverIsTooOften() throws Exception {
         server.faults.addAll(List.of(status(409), status(409), status(404), status(412)));
         guard.update(term, ObjectGuardTest::plusOne);

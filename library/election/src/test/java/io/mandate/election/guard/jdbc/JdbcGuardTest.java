@@ -224,6 +224,7 @@ class JdbcGuardTest {
     }
 
     @Test
+    @Tag("servers")
     void conflictsWithoutEndAreGivenUp() throws SQLException {
         AtomicInteger runs = new AtomicInteger();
         assertThatThrownBy(() -> guard("invoices").update(TERM, connection -> {
@@ -287,6 +288,7 @@ class JdbcGuardTest {
     }
 
     @Test
+    @Tag("servers")
     void aWriteThatWaitsForItselfThroughAnotherGuardSaysSo() throws SQLException {
         JdbcGuard second = JdbcGuard.on(dataSource)
                 .resource("invoices")

@@ -7,6 +7,7 @@ import io.mandate.election.internal.plan.PlanProperties.Planning;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -58,6 +59,7 @@ class PlanPropertyTest {
     }
 
     @Test
+    @Tag("servers")
     void everyPlanOfEveryHistoryIsBalancedAndMovesLeast() {
         assertHistoriesHold(Plan::next, SEEDS);
     }

@@ -118,6 +118,7 @@ class StoreConnectionsTest {
     }
 
     @Test
+    @Tag("servers")
     void anApplicationMayForbidConnectionsBesideItsPool() {
         try (HikariDataSource pool = hikari()) {
             application(pool)

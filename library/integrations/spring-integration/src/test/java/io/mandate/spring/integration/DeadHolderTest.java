@@ -7,9 +7,11 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.EmulatedLeases;
 import io.mandate.testkit.InMemoryCasStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("servers")
 class DeadHolderTest {
     /** Longer than {@code tryLock()} waits for a store that does not answer. */
     private static final long TTL_MILLIS = 10_500;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("integration")
+@Tag("servers")
 class AzureBlobConformanceTest extends StoreConformance {
     @RegisterExtension
     static final Azurite SERVER = new Azurite();

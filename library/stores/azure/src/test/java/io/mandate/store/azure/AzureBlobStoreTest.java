@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Mistakes of users and administrators, and what they are told. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class AzureBlobStoreTest {
     @RegisterExtension

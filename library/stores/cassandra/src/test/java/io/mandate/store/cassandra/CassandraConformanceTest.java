@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
-@Tag("integration")
+@Tag("servers")
 class CassandraConformanceTest extends StoreConformance {
     @AutoClose
     private static final CqlSession SESSION = Cluster.shared().application();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("integration")
+@Tag("servers")
 @Execution(ExecutionMode.SAME_THREAD) // One of the tests freezes the server.
 class CassandraStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

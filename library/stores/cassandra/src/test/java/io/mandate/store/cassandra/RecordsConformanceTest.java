@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 
-@Tag("integration")
+@Tag("servers")
 class RecordsConformanceTest extends CasStoreConformance {
     private static final CassandraOptions OPTIONS = CassandraOptions.of("app").withTimeout(Duration.ofSeconds(10));
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("integration")
+@Tag("servers")
 class ConsulConformanceTest extends StoreConformance {
     @RegisterExtension
     static final ConsulCluster CLUSTER = new ConsulCluster(3);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Mistakes of users and administrators, and what they are told. The agent denies everything without a token. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class ConsulStoreTest {
     private static final String MASTER = "master-token";

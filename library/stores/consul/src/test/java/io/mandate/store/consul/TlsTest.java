@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An agent whose certificate is signed by an authority of the cluster, as 'consul tls' creates them. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class TlsTest {
     @TempDir

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a process says that has nothing but Java. */
-@Tag("integration")
+@Tag("servers")
 class BareEnvironmentTest {
     @TempDir
     private Path home;

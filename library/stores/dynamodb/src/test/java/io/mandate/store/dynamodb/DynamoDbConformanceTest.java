@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
-@Tag("integration")
+@Tag("servers")
 class DynamoDbConformanceTest extends StoreConformance {
     @AutoClose
     private static final Dynalite SERVER = Dynalite.start();

@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 
-@Tag("integration")
+@Tag("servers")
 class DynamoDbStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 
-@Tag("integration")
+@Tag("servers")
 class RecordsConformanceTest extends CasStoreConformance {
     @AutoClose
     private static final Dynalite SERVER = Dynalite.start();

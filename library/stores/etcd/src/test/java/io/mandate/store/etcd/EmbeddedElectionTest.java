@@ -132,6 +132,7 @@ class EmbeddedElectionTest {
     }
 
     @Test
+    @Tag("servers")
     void aPreferredCandidateTakesOverWhenTheWorkOfTheOtherHasFinished() throws Exception {
         try (Election usual = candidate(here, "usual");
                 Election preferred = Election.on(there)

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -121,6 +122,7 @@ class EndpointsTest {
     }
 
     @Test
+    @Tag("servers")
     void anEndpointThatAnswersButCanDoNothingIsLeftForTheNext() throws Exception {
         // Who it is it can say without the others of its cluster; it never answers anything else.
         Server cutOff = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two JVMs and one lock. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class LockProcessesTest {
     @Test

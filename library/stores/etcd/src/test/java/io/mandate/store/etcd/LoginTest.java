@@ -110,6 +110,7 @@ class LoginTest {
     }
 
     @Test
+    @Tag("servers")
     void aTermOutlivesItsTokens() throws Exception {
         start(true, Duration.ofSeconds(2));
         enable();

@@ -5,7 +5,7 @@ import io.mandate.shedlock.conformance.ShedLockConformance;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
-@Tag("integration")
+@Tag("servers")
 class ShedLockTest extends ShedLockConformance {
     @AutoClose
     private static final EmbeddedNode NODE = new EmbeddedNode();

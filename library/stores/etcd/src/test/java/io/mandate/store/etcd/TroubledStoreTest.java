@@ -79,6 +79,7 @@ class TroubledStoreTest {
     }
 
     @Test
+    @Tag("servers")
     void aWatchComesBackFromASilentConnectionThatRequestsHaveLeft() throws Exception {
         AtomicInteger begun = new AtomicInteger();
         try (ScriptedStore server = new ScriptedStore(settings -> settings.addService(reads(() -> Status.OK))
@@ -108,6 +109,7 @@ class TroubledStoreTest {
 
     /** A slow machine only makes fewer attempts. Without a back-off there would be 80. */
     @Test
+    @Tag("servers")
     void attemptsBecomeRarer() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
         Supplier<Status> overloaded = () -> {

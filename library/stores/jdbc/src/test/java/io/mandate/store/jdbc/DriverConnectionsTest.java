@@ -72,7 +72,7 @@ class DriverConnectionsTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("servers")
     void aLoginToASilentServerEnds() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String url = "jdbc:postgresql://127.0.0.1:" + silent.getLocalPort() + "/app?sslmode=disable";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tables and settings by which a single server loses commits. */
-@Tag("integration")
+@Tag("servers")
 class DurabilityTest {
     private static final JdbcOptions OPTIONS = JdbcOptions.DEFAULT.timeout(Duration.ofSeconds(30));
 

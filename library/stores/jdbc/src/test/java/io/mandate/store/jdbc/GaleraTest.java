@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster of two nodes with the defaults of Galera, by which a node reads whatever it has applied so far. */
-@Tag("integration")
+@Tag("servers")
 class GaleraTest {
     private static final JdbcOptions OPTIONS =
             JdbcOptions.DEFAULT.replication(Replication.SYNCHRONOUS).timeout(Duration.ofSeconds(30));

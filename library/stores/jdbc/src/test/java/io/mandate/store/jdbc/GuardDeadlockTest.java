@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass
 @ValueSource(strings = {"MariaDB", "MySQL"})
-@Tag("integration")
+@Tag("servers")
 @Timeout(180)
 class GuardDeadlockTest {
     private static final AtomicInteger NAMES = new AtomicInteger();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A failover makes a server read-only, but an administrator may write to it all the same. A store does not. */
-@Tag("integration")
+@Tag("servers")
 class MySqlReadOnlyTest {
     @Test
     void onMariaDb() throws Exception {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which connections a store uses, and when it lets go of one. */
-@Tag("integration")
+@Tag("servers")
 class PostgresConnectionsTest {
     private static final JdbcOptions OPTIONS = JdbcOptions.DEFAULT.timeout(Duration.ofSeconds(10));
 

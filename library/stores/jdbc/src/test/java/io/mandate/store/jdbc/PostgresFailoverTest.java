@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 
 /** With asynchronous replication: each failover loses what was acknowledged since the connection was opened. */
-@Tag("integration")
+@Tag("servers")
 class PostgresFailoverTest extends FailoverConformance {
     @SuppressWarnings("NullAway.Init") // JUnit calls start() first.
     private PostgresReplicas servers;

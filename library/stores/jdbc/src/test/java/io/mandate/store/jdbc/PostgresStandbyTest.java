@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A store between a primary and its standby. */
-@Tag("integration")
+@Tag("servers")
 class PostgresStandbyTest {
     private static final JdbcOptions OPTIONS = JdbcOptions.DEFAULT.timeout(Duration.ofSeconds(30));
 

@@ -68,6 +68,7 @@ class PostgresTest {
     }
 
     @Test
+    @Tag("servers")
     void aProxyThatDoesNotKnowPreparedStatementsIsFoundOut() throws Exception {
         String url = Server.PGBOUNCER.url().replace("&prepareThreshold=0", "");
         try (HikariDataSource pool = Server.pool(url);
@@ -115,6 +116,7 @@ class PostgresTest {
     }
 
     @Test
+    @Tag("servers")
     void aLostConnectionForNotificationsIsReplaced() throws Exception {
         JdbcOptions options = OPTIONS.notifications(Server.POSTGRESQL.pool());
         AtomicInteger changed = new AtomicInteger();

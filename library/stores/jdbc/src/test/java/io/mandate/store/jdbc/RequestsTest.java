@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +129,7 @@ class RequestsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"login", "close"})
+    @Tag("servers")
     void callsThatNeverReturnDoNotUseUpTheStore(String call) {
         poolWorks.countDown();
         Requests requests = requests(50);
@@ -143,6 +145,7 @@ class RequestsTest {
     }
 
     @Test
+    @Tag("servers")
     void anAbortThatNeverReturnsHoldsUpNoOtherRequest() {
         poolWorks.countDown();
         Requests requests = requests(500);

@@ -31,6 +31,7 @@ class RightsTest {
 
     /** To connect to a database, its users need a right in it. */
     @Test
+    @Tag("servers")
     void onMariaDb() throws Exception {
         assertRemedyWorks(
                 Server.MARIADB,
@@ -39,6 +40,7 @@ class RightsTest {
     }
 
     @Test
+    @Tag("servers")
     void onMySql() throws Exception {
         assertRemedyWorks(
                 Server.MYSQL,

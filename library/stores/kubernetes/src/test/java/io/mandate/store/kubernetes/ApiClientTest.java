@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ApiClientTest {
@@ -200,6 +201,7 @@ class ApiClientTest {
 
     /** Java's client would try each of its connections first. */
     @Test
+    @Tag("servers")
     void oneRequestWithoutAnAnswerReplacesAllConnections() throws IOException {
         CountDownLatch all = new CountDownLatch(8);
         server.become((request, exchange) -> {
@@ -225,6 +227,7 @@ class ApiClientTest {
     }
 
     @Test
+    @Tag("servers")
     void closingFailsWhatIsUnderWayAndLeavesNoThread() {
         server.become((request, exchange) -> {});
         ApiClient client = client(LONG, () -> "");

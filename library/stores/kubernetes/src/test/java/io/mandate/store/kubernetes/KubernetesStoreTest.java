@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens to elections on a real API server. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(600)
 class KubernetesStoreTest {
     /** Longer than the server takes to start on a busy machine: no test waits for it. */

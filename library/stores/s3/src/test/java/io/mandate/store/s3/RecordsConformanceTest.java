@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
-@Tag("integration")
+@Tag("servers")
 class RecordsConformanceTest extends CasStoreConformance {
     private static final S3Options OPTIONS = S3Options.of(S3Server.BUCKET).withTimeout(Duration.ofSeconds(30));
 

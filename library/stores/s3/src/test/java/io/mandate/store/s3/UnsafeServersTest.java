@@ -19,7 +19,7 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
  * Two servers with S3's interface that compare and write in two steps, so that two candidates would lead. The
  * conformance suite must fail on them: otherwise it would prove nothing for the stores that pass.
  */
-@Tag("integration")
+@Tag("servers")
 class UnsafeServersTest {
     /** What the suite says of several writers that were all accepted. */
     private static final String SEVERAL = "writers of test/";

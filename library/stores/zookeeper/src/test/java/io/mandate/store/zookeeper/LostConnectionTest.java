@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three servers, and a client whose connection to one of them is lost in every way. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class LostConnectionTest {
     @AutoClose

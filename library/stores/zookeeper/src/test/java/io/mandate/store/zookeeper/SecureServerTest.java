@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server with TLS, where clients are known by their certificate, or by SASL. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class SecureServerTest {
     private static final String PASSWORD = "password";

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
-@Tag("integration")
+@Tag("servers")
 class ZooKeeperConformanceTest extends StoreConformance {
     @AutoClose
     private static final Ensemble ENSEMBLE = Ensemble.start(3);

@@ -54,6 +54,7 @@ class ZooKeeperStoreTest {
     }
 
     @Test
+    @Tag("servers")
     void aStoreOpensWithoutAServerAndOutlivesRestarts() throws Exception {
         SERVER.server(0).kill();
         try (LeaseStore store = ZooKeeperStore.connect(OPTIONS)) {

@@ -117,6 +117,7 @@ class GroupsTest {
     }
 
     @Test
+    @Tag("servers")
     void aRestartedNodeRegainsItsGroupsAndTheWritesItMissed() {
         try (TestCluster cluster = cluster(GROUPS).startAll()) {
             long first = cluster.membersByAddress().get(0);
@@ -131,6 +132,7 @@ class GroupsTest {
     }
 
     @Test
+    @Tag("servers")
     void leadersAreBalancedAndAStoppingNodeTransfersItsGroupsToAllOthers() {
         try (TestCluster cluster = cluster(6).startAll()) {
             awaitPreferredLeaders(cluster);

@@ -228,6 +228,7 @@ class MembershipTest {
 
     /** Its connections stay open, as those of a host without power do. */
     @Test
+    @Tag("servers")
     void aMemberThatStandsStillDoesNotCountForTheMajorityAfterARemoval() {
         try (TestCluster cluster = cluster()) {
             long leader = cluster.membersByAddress().get(0);
@@ -249,6 +250,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("servers")
     void aChangeThatWasSentToALeaderThatStandsStillIsDecidedByTheNextOne() {
         try (TestCluster cluster = cluster()) {
             long leader = cluster.membersByAddress().get(0);

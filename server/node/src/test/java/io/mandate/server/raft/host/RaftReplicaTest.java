@@ -49,6 +49,7 @@ class RaftReplicaTest {
     }
 
     @Test
+    @Tag("servers")
     void aReplicaWithoutAMajorityWarnsThatThereIsNoLeader() throws Exception {
         try (LoggedLines logged = LoggedLines.of(NoLeaderWarning.class);
                 TestCluster cluster = new TestCluster(directory, 3, 1_000_000)) {
@@ -113,6 +114,7 @@ class RaftReplicaTest {
     }
 
     @Test
+    @Tag("servers")
     void aReplicaThatIsBehindTheLogInstallsASnapshot() {
         try (TestCluster cluster = new TestCluster(directory, 3, 200).startAll()) {
             long lagging = TestCluster.id(cluster.follower());
@@ -211,6 +213,7 @@ class RaftReplicaTest {
     }
 
     @Test
+    @Tag("servers")
     void withoutAMajorityRequestsFailWithinTheTimeoutAndServiceReturns() {
         try (TestCluster cluster = new TestCluster(directory, 3, 200).startAll()) {
             cluster.put(0, "a", "1");

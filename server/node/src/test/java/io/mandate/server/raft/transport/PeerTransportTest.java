@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerTransportTest {
@@ -190,6 +191,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("servers")
     void aPeerThatAcceptsAndNeverAnswersIsConnectedToAnew() throws Exception {
         try (ServerSocket silent = new ServerSocket(FreePorts.one(), 10, InetAddress.getLoopbackAddress())) {
             silent.setSoTimeout(60_000);
@@ -386,6 +388,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("servers")
     void theNextAddressOfAMemberIsTriedIfAnotherNodeIsAtTheFirst() throws Exception {
         List<Integer> ports = FreePorts.find(2);
         for (int port : ports) {
@@ -404,6 +407,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Tag("servers")
     void aConnectionToANodeThatStandsStillIsReplacedAndAnIdleOneIsKept() throws Exception {
         List<Integer> ports = FreePorts.find(2);
         transport(CLUSTER, ports.get(0));

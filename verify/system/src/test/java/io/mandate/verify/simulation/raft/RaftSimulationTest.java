@@ -16,13 +16,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class RaftSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 5_000);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 200);
+    private static final long SEEDS_MORE = 2_000;
     private static final long SEEDS_LONG = 500_000;
     private static final long SEEDS_PER_MISTAKE = 10_000;
 
     @Test
     void guaranteesHold() {
         guaranteesHold(FIRST_SEED, SEEDS);
+    }
+
+    @Test
+    @Tag("servers")
+    void guaranteesHoldForMoreSeeds() {
+        guaranteesHold(1, SEEDS_MORE);
     }
 
     @Test

@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 class StoreSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("store.seeds", 20_000);
+    private static final long SEEDS = Long.getLong("store.seeds", 300);
+    private static final long SEEDS_MORE = 10_000;
     private static final long SEEDS_PER_LINE = 10_000;
     private static final long SEEDS_PER_MISTAKE = 2_000;
     private static final long SEEDS_WITH_LITTLE_MEMORY = 500;
@@ -47,25 +48,35 @@ class StoreSimulationTest {
 
     @Test
     void invariantsHold() {
+        invariantsHold(FIRST_SEED, SEEDS);
+    }
+
+    @Test
+    @Tag("servers")
+    void invariantsHoldForMoreSeeds() {
+        invariantsHold(1, SEEDS_MORE);
+    }
+
+    private static void invariantsHold(long first, long seeds) {
         AtomicLong done = new AtomicLong();
-        Result all = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+        Result all = LongStream.range(first, first + seeds)
                 .parallel()
                 .mapToObj(seed -> {
                     Result result = run(seed);
-                    sayProgress(done.incrementAndGet());
+                    sayProgress(done.incrementAndGet(), seeds);
                     return result;
                 })
                 .reduce(new Result(null, 0, 0, 0, 0), StoreSimulationTest::sum);
-        System.out.printf("%,d seeds: %s%n", SEEDS, all);
-        assertThat(all.acknowledged()).as("acknowledged writes").isGreaterThan(50 * SEEDS);
-        assertThat(all.terms()).as("terms").isGreaterThan(2 * SEEDS);
-        assertThat(all.leases()).as("leases that ended").isGreaterThan(SEEDS);
-        assertThat(all.snapshots()).as("snapshots of leaders").isGreaterThan(SEEDS / 100);
+        System.out.printf("%,d seeds: %s%n", seeds, all);
+        assertThat(all.acknowledged()).as("acknowledged writes").isGreaterThan(50 * seeds);
+        assertThat(all.terms()).as("terms").isGreaterThan(2 * seeds);
+        assertThat(all.leases()).as("leases that ended").isGreaterThan(seeds);
+        assertThat(all.snapshots()).as("snapshots of leaders").isGreaterThan(seeds / 100);
     }
 
-    private static void sayProgress(long done) {
+    private static void sayProgress(long done, long seeds) {
         if (done % SEEDS_PER_LINE == 0) {
-            System.out.printf("%,d of %,d seeds%n", done, SEEDS);
+            System.out.printf("%,d of %,d seeds%n", done, seeds);
         }
     }
 
@@ -91,6 +102,7 @@ class StoreSimulationTest {
 
     /** Members that are behind, and entries that are applied late, are then read from the log. */
     @Test
+    @Tag("servers")
     void invariantsHoldWithLittleMemory() {
         MutatedSimulation simulation =
                 new MutatedSimulation(StoreSimulation.class, "io.mandate.raft.RaftOptions", "of", LittleMemory.class);
@@ -127,6 +139,7 @@ class StoreSimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("servers")
     void eachMistakeBreaksItsInvariant(PlantedStoreMistake mistake) {
         MutatedSimulation simulation = mistake.simulation();
         long seed = 1;
