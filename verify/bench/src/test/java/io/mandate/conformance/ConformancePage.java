@@ -2,22 +2,23 @@ package io.mandate.conformance;
 
 import io.mandate.conformance.Result.Kind;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 
-/** The results of all stores as Markdown: a summary, then a table for each suite. */
+/** The results of all stores as Markdown: a summary, the suites, and each check that failed or did not apply. */
 final class ConformancePage {
     private static final String HEAD = """
             # Conformance
 
-            What the conformance suites of the [test kit](guides/testing.md) have found on each store.
-            [Which store?](guides/which-store.md) helps to choose one. `./dev conformance` runs all of them and writes
-            this page; a test notices when a check or an adapter is missing here.
+            These are the results of the [test kit's](../library/testing.md) conformance suites on
+            [each store](../library/stores/index.md), at commit %s.
+            `./dev conformance` runs them and writes this page.
 
-            Tested at commit %s.
-
-            ✓ has passed. ✗ has failed. A letter: does not apply, for the reason below the table. Empty: was not run.
+            ✓: all checks that apply have passed. ✗: one has failed. Empty: that run had no result for this suite.
 
             """;
 
@@ -38,21 +39,22 @@ final class ConformancePage {
         ConformancePage result = new ConformancePage(stores);
         result.page.append(HEAD.formatted(commit));
         result.summary(suites);
-        suites.forEach(result::details);
+        result.page.append(section(suites));
+        result.exceptions(suites);
         return result.page.toString();
     }
 
     private void summary(List<Suite> suites) {
         List<String> titles = new ArrayList<>(List.of("store", "version", "tests in"));
         suites.forEach(suite -> titles.add(suite.title()));
-        header(titles, 3);
+        page.append(header(titles));
         stores.forEach((name, store) -> {
             List<String> cells = new ArrayList<>(List.of(
                     name,
                     store.version().isEmpty() ? "not reported" : store.version(),
                     store.modules().stream().map(module -> "`" + module + "`").collect(Collectors.joining(", "))));
             suites.forEach(suite -> cells.add(summary(store, suite)));
-            row(cells);
+            page.append(row(cells));
         });
     }
 
@@ -66,58 +68,44 @@ final class ConformancePage {
         return run == 0 ? "" : run == kinds.size() ? "✓" : run + " of " + kinds.size();
     }
 
-    private void details(Suite suite) {
-        page.append("\n## ").append(suite.title()).append("\n\n");
-        if (!suite.text().isEmpty()) {
-            page.append(suite.text()).append("\n\n");
-        }
-        List<String> titles = new ArrayList<>(List.of("check"));
-        titles.addAll(stores.keySet());
-        header(titles, 1);
-        List<String> reasons = new ArrayList<>();
-        for (Check check : suite.checks()) {
-            List<String> cells = new ArrayList<>(List.of(check.rule()));
-            stores.values().forEach(store -> cells.add(cell(store.result(check), reasons)));
-            row(cells);
-        }
-        for (int i = 0; i < reasons.size(); i++) {
-            page.append(i == 0 ? "\n" : "")
-                    .append("- ")
-                    .append(letter(i))
-                    .append(": ")
-                    .append(reasons.get(i))
-                    .append('\n');
+    /** The part of the page that depends only on the test kit. */
+    static String section(List<Suite> suites) {
+        return "\n## The suites\n\n"
+                + header(List.of("suite", "checks", "subject"))
+                + suites.stream()
+                        .map(suite -> row(List.of(
+                                suite.title(), String.valueOf(suite.checks().size()), suite.text())))
+                        .collect(Collectors.joining());
+    }
+
+    private void exceptions(List<Suite> suites) {
+        page.append("\n## Exceptions\n\n").append(header(List.of("check", "stores", "result")));
+        for (Suite suite : suites) {
+            for (Check check : suite.checks()) {
+                Map<String, List<String>> storesByResult = new LinkedHashMap<>();
+                stores.forEach((name, store) -> exception(store.result(check))
+                        .ifPresent(result -> storesByResult
+                                .computeIfAbsent(result, first -> new ArrayList<>())
+                                .add(name)));
+                storesByResult.forEach(
+                        (result, names) -> page.append(row(List.of(check.rule(), String.join(", ", names), result))));
+            }
         }
     }
 
-    private static String cell(Result result, List<String> reasons) {
+    private static Optional<String> exception(Result result) {
         return switch (result.kind()) {
-            case NOT_RUN -> "";
-            case PASSED -> "✓";
-            case FAILED -> "✗";
-            case SKIPPED -> {
-                if (!reasons.contains(result.reason())) {
-                    reasons.add(result.reason());
-                }
-                yield letter(reasons.indexOf(result.reason()));
-            }
+            case NOT_RUN, PASSED -> Optional.empty();
+            case FAILED -> Optional.of("**failed**");
+            case SKIPPED -> Optional.of("does not apply: " + result.reason());
         };
     }
 
-    private static String letter(int index) {
-        return Character.toString('a' + index);
+    private static String header(List<String> titles) {
+        return row(titles) + "|---".repeat(titles.size()) + "|\n";
     }
 
-    /** @param left columns at the left, which have texts; the others have marks */
-    private void header(List<String> titles, int left) {
-        row(titles);
-        row(titles.stream()
-                .map(title -> titles.indexOf(title) < left ? "-" : ":-:")
-                .toList());
-    }
-
-    /** Without blanks, so that a line has room for many stores. */
-    private void row(List<String> cells) {
-        page.append(cells.stream().collect(Collectors.joining("|", "|", "|\n")));
+    private static String row(List<String> cells) {
+        return cells.stream().collect(Collectors.joining(" | ", "| ", " |\n"));
     }
 }

@@ -19,7 +19,7 @@ class ConformancePageTest {
 
     /** Whether the checks still pass is for the tests of the adapters. */
     @Test
-    void thePageHasEveryCheckAndEveryAdapter() throws IOException {
+    void thePageCountsEveryCheckAndHasEveryAdapter() throws IOException {
         List<String> adapters = adapters();
         if (Boolean.getBoolean("conformance.rewrite")) {
             List<String> modules = new ArrayList<>(adapters);
@@ -33,17 +33,17 @@ class ConformancePageTest {
                 .as(remedy)
                 .isNotEmpty()
                 .allSatisfy(adapter -> assertThat(page).contains("`" + adapter + "`"));
-        List<String> rows = Suite.all().stream()
+        assertThat(page).as(remedy).contains(ConformancePage.section(Suite.all()) + "\n## Exceptions");
+        List<String> rules = Suite.all().stream()
                 .flatMap(suite -> suite.checks().stream())
                 .map(Check::rule)
                 .toList();
-        String tables = page.substring(page.indexOf("\n## "));
-        assertThat(tables.lines()
-                        .filter(line -> line.startsWith("|"))
-                        .map(line -> line.split("\\|", -1)[1])
-                        .filter(cell -> cell.contains(" ")))
+        assertThat(page.substring(page.indexOf("\n## Exceptions"))
+                        .lines()
+                        .filter(line -> line.startsWith("| ") && !line.startsWith("| check |"))
+                        .map(line -> line.split("\\|", -1)[1].strip()))
                 .as(remedy)
-                .containsExactlyElementsOf(rows);
+                .isSubsetOf(rules);
     }
 
     /** The modules that offer a store; others are shared by them. */
@@ -69,25 +69,27 @@ class ConformancePageTest {
         Suite suite = new Suite("Keys", "About keys.", List.of(new Check("S", "one"), new Check("S", "two")));
 
         SortedMap<String, TestedStore> stores =
-                TestedStore.read(root, List.of("stores/sql", "stores/new", "stores/untested", "verify"));
+                TestedStore.read(root, List.of("stores/sql", "stores/new", "stores/untested", "verify/system"));
 
         assertThat(ConformancePage.of(stores, List.of(suite), "abc")).endsWith("""
-                |store|version|tests in|Keys|
-                |-|-|-|:-:|
-                |Blob|emulator 3|`verify`|1 of 2|
-                |My SQL|8.0.1, 9.7|`stores/sql`|✗|
-                |new|not reported|`stores/new`|1 of 2|
+                | store | version | tests in | Keys |
+                |---|---|---|---|
+                | Blob | emulator 3 | `verify/system` | 1 of 2 |
+                | My SQL | 8.0.1, 9.7 | `stores/sql` | ✗ |
+                | new | not reported | `stores/new` | 1 of 2 |
 
-                ## Keys
+                ## The suites
 
-                About keys.
+                | suite | checks | subject |
+                |---|---|---|
+                | Keys | 2 | About keys. |
 
-                |check|Blob|My SQL|new|
-                |-|:-:|:-:|:-:|
-                |one||✓|a|
-                |two|✓|✗||
+                ## Exceptions
 
-                - a: no watches
+                | check | stores | result |
+                |---|---|---|
+                | one | new | does not apply: no watches |
+                | two | My SQL | **failed** |
                 """);
     }
 

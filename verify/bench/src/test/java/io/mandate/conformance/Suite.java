@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 record Suite(String title, String text, List<Check> checks) {
     private static final Map<String, List<String>> TEXTS = Map.of(
             "KeyConformance", List.of("Keys", "Reads, conditional writes and deletes, and fencing tokens that grow."),
-            "LeaseConformance", List.of("Leases", "They keep their keys while they are renewed, and take them along."),
+            "LeaseConformance", List.of("Leases", "A lease keeps its keys while it is renewed, and ends with them."),
             "BatchConformance", List.of("Batches", "Several reads or writes in one request."),
             "PartitionConformance", List.of("Partitions", "A workload that is shared by three members."),
             "StoreConformance", List.of("Requests", "Limits, watches, and what happens when a connection is closed."),
@@ -29,12 +29,14 @@ record Suite(String title, String text, List<Check> checks) {
                     List.of(
                             "Records",
                             "Compare-and-set, below the leases that Mandate emulates. etcd and Mandate have leases of"
-                                    + " their own.\nPostgreSQL can report changes if it is given connections for that;"
-                                    + " these tests give it none."),
+                                    + " their own. These tests run PostgreSQL without notifications."),
             "FailoverConformance",
                     List.of("Failover", "The leader of several servers dies, or its standby takes its place."),
             "ElectionFailoverConformance",
-                    List.of("Elections", "Twenty elections go on while the store loses its leader."));
+                    List.of(
+                            "Elections",
+                            "Twenty elections go on while the store loses its leader. On Mandate, etcd, PostgreSQL and"
+                                    + " Cassandra, this suite is among the long tests."));
 
     /** All suites, each after those that it builds on. */
     static List<Suite> all() {
