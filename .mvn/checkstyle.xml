@@ -11,10 +11,10 @@
   <!-- Words that a reader has to guess. Add one when it is no longer used anywhere. -->
   <module name="RegexpSingleline">
     <property name="format" value="(?i)\bfail-over" />
-    <property name="message" value="write 'failover', as the glossary in ARCHITECTURE.md does" />
+    <property name="message" value="write 'failover', as docs/reference/glossary.md does" />
   </module>
   <module name="RegexpSingleline">
     <property name="format" value="(?i)pardon|\b(dice|condemn|untold|who(m)?ever|roster|lender|mischief)" />
-    <property name="message" value="use the word of the glossary in ARCHITECTURE.md, or of etcd and Kafka" />
+    <property name="message" value="use the word of docs/reference/glossary.md, or of etcd and Kafka" />
   </module>
 </module>

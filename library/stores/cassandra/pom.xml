@@ -85,7 +85,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- Not a module: docs/decisions/018. -->
+              <!-- Not a module: docs/internals/adapters.md. -->
               <Automatic-Module-Name>io.mandate.store.cassandra</Automatic-Module-Name>
             </manifestEntries>
           </archive>

@@ -81,7 +81,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- Not a module: docs/decisions/015. -->
+              <!-- Not a module: docs/internals/adapters.md. -->
               <Automatic-Module-Name>io.mandate.store.zookeeper</Automatic-Module-Name>
             </manifestEntries>
           </archive>
