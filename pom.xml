@@ -53,6 +53,7 @@
     <module>deploy</module>
     <module>verify/system</module>
     <module>verify/bench</module>
+    <module>verify/docs</module>
     <module>examples/modular</module>
     <module>examples/embedded</module>
     <module>examples/kotlin</module>
@@ -63,7 +64,7 @@
     <module>examples</module>
   </modules>
 
-  <!-- Every version number stands here, or in common/bom/pom.xml if the BOM needs it. Reasons: docs/decisions. -->
+  <!-- Versions stand here, or in common/bom/pom.xml if the BOM needs them. Reasons: docs/internals/dependencies.md. -->
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -153,6 +154,10 @@
     <!-- Other libraries for elections, which verify/bench/elections compares with. -->
     <curator.version>5.9.0</curator.version>
     <fabric8.version>8.0.0</fabric8.version>
+    <!-- For the checks of the manual. -->
+    <commonmark.version>0.33.0</commonmark.version>
+    <azure-identity.version>1.18.4</azure-identity.version>
+    <azure-core.version>1.58.1</azure-core.version>
 
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -283,7 +288,7 @@
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
       </dependency>
-      <!-- Without its client for blocking requests (docs/decisions/016). -->
+      <!-- Without its client for blocking requests (docs/internals/adapters.md). -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>dynamodb</artifactId>
@@ -316,7 +321,7 @@
         <artifactId>netty-nio-client</artifactId>
         <version>${aws-sdk.version}</version>
       </dependency>
-      <!-- Without metrics, and native code for a clock and a process id (docs/decisions/018). -->
+      <!-- Without metrics, and native code for a clock and a process id (docs/internals/adapters.md). -->
       <dependency>
         <groupId>org.apache.cassandra</groupId>
         <artifactId>java-driver-core</artifactId>
@@ -336,7 +341,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- Without what only its servers need, and native code for five platforms (docs/decisions/015). -->
+      <!-- Without what only its servers need, and native code for five platforms (docs/internals/adapters.md). -->
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
