@@ -32,8 +32,8 @@ public final class Frameworks {
      * with a framework's context, such as a class loader. Each running task has a thread, so no task waits or is
      * refused; closing the runtime ends the threads.
      */
+    @SuppressWarnings("UnnecessaryMethodReference") // It hides the pool, which only the runtime may shut down.
     public static Executor workers(ElectionRuntime runtime) {
-        // Not the pool itself, which only the runtime may shut down.
         return RuntimeAccess.driverOf(runtime).workers()::execute;
     }
 }

@@ -5,6 +5,7 @@ import io.mandate.election.spi.TimedLock;
 import io.mandate.election.spi.TimedLockException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -86,7 +87,7 @@ public final class FencedLock implements SimpleLock {
     }
 
     static LockException translated(TimedLockException failed) {
-        return new LockException(failed.getMessage(), failed.getCause());
+        return new LockException(String.valueOf(failed.getMessage()), Objects.requireNonNull(failed.getCause()));
     }
 
     private void use() {
