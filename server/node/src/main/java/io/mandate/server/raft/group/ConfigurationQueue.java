@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The changes of a group's configuration that wait on its leader: each is decided on the committed configuration, and
  * proposed until the core takes it. Runs on the node's loop.
  */
-final class ConfigurationQueue {
+public final class ConfigurationQueue {
     private static final class Change {
         final UnaryOperator<Configuration> change;
         final CompletableFuture<Configuration> done = new CompletableFuture<>();
@@ -34,6 +34,12 @@ final class ConfigurationQueue {
     }
 
     private final Deque<Change> waiting = new ArrayDeque<>();
+    private final Runnable wake;
+
+    /** @param wake makes the loop take a turn */
+    ConfigurationQueue(Runnable wake) {
+        this.wake = wake;
+    }
 
     /**
      * Completes with the configuration that {@code change} returns once that is committed.
@@ -41,9 +47,10 @@ final class ConfigurationQueue {
      * @param change returns the next configuration, the present one if there is nothing to change, or throws a
      *     {@link ReplicationException} with which the future fails
      */
-    CompletableFuture<Configuration> add(UnaryOperator<Configuration> change, long deadlineNanos) {
+    public CompletableFuture<Configuration> add(UnaryOperator<Configuration> change, long deadlineNanos) {
         Change added = new Change(change, deadlineNanos);
         waiting.add(added);
+        wake.run();
         return added.done;
     }
 
@@ -95,7 +102,7 @@ final class ConfigurationQueue {
         return false;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return waiting.isEmpty();
     }
 }

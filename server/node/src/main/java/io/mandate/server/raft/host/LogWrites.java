@@ -2,7 +2,7 @@ package io.mandate.server.raft.host;
 
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
-import io.mandate.server.raft.host.RaftDriver.Step;
+import io.mandate.server.raft.loop.LoopTasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -23,7 +23,7 @@ final class LogWrites {
     /** The weight of the past in the average time of a force, of which each one replaces one part. */
     private static final int AVERAGE_PARTS = 8;
 
-    private final RaftDriver driver;
+    private final LoopTasks loop;
     private final Executor writer;
     private final Consumer<List<Step>> written;
     private LogBatch batch = new LogBatch();
@@ -32,14 +32,19 @@ final class LogWrites {
     private long averageNanos;
 
     /** @param written is given the steps whose changes are on the disk, in their order */
-    LogWrites(RaftDriver driver, Executor writer, Consumer<List<Step>> written) {
-        this.driver = driver;
+    LogWrites(LoopTasks loop, Executor writer, Consumer<List<Step>> written) {
+        this.loop = loop;
         this.writer = writer;
         this.written = written;
     }
 
-    void add(SegmentLog log, List<Step> steps) {
-        steps.forEach(step -> step.replica().addTo(batch, step.ready()));
+    /** The batch that is written next. */
+    LogBatch batch() {
+        return batch;
+    }
+
+    /** Writes the {@link #batch}, to which these steps have added their changes: now, or after the write under way. */
+    void write(SegmentLog log, List<Step> steps) {
         waiting.addAll(steps);
         if (!writing) {
             writeWaiting(log);
@@ -60,7 +65,7 @@ final class LogWrites {
         if (next.isEmpty()) {
             written.accept(steps);
         } else if (averageNanos < SLOW_NANOS) {
-            observe(write(log, next));
+            observe(timedWrite(log, next));
             written.accept(steps);
         } else {
             writing = true;
@@ -70,8 +75,8 @@ final class LogWrites {
 
     private void writeBeside(SegmentLog log, LogBatch next, List<Step> steps) {
         try {
-            long nanos = write(log, next);
-            driver.execute(() -> {
+            long nanos = timedWrite(log, next);
+            loop.execute(() -> {
                 writing = false;
                 observe(nanos);
                 written.accept(steps);
@@ -80,17 +85,17 @@ final class LogWrites {
                 }
             });
         } catch (RuntimeException | Error failed) {
-            driver.execute(() -> {
+            loop.execute(() -> {
                 throw failed;
             });
         }
     }
 
     /** Returns how long it has taken. */
-    private long write(SegmentLog log, LogBatch changes) {
-        long startNanos = driver.loop().nanoTime();
+    private long timedWrite(SegmentLog log, LogBatch changes) {
+        long startNanos = loop.nanoTime();
         log.write(changes);
-        return driver.loop().nanoTime() - startNanos;
+        return loop.nanoTime() - startNanos;
     }
 
     private void observe(long nanos) {

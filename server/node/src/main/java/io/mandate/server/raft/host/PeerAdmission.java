@@ -2,23 +2,36 @@ package io.mandate.server.raft.host;
 
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.identity.Identity;
-import io.mandate.server.raft.membership.Membership;
+import io.mandate.server.raft.membership.PeerDirectory;
 import io.mandate.server.raft.transport.PeerHello;
 import io.mandate.server.raft.transport.PeerRules;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Which nodes may connect: those of this cluster that are members, each with the disk that it had. Thread-safe. */
 final class PeerAdmission implements PeerRules {
     private final Identity identity;
-    private final Supplier<Membership> membership;
 
-    PeerAdmission(Identity identity, Supplier<Membership> membership) {
+    /** Null until {@link #consult} is called. */
+    private volatile @Nullable PeerDirectory directory;
+
+    PeerAdmission(Identity identity) {
         this.identity = identity;
-        this.membership = membership;
+    }
+
+    /**
+     * Must be called before the transport listens or connects. The directory cannot be given to the constructor: it is
+     * made with the transport, and the transport with these rules.
+     */
+    void consult(PeerDirectory peers) {
+        directory = peers;
+    }
+
+    private PeerDirectory directory() {
+        return Objects.requireNonNull(directory, "a peer has connected before the groups exist");
     }
 
     @Override
@@ -29,7 +42,7 @@ final class PeerAdmission implements PeerRules {
         }
         long id = other.memberId();
         String member = Long.toHexString(id);
-        Membership members = membership.get();
+        PeerDirectory members = directory();
         if (members.isRemoved(id)) {
             return Optional.of("member " + member + " was removed from the cluster");
         }
@@ -48,7 +61,7 @@ final class PeerAdmission implements PeerRules {
 
     @Override
     public boolean isRemoved(long member) {
-        return membership.get().isRemoved(member);
+        return directory().isRemoved(member);
     }
 
     /**
@@ -60,7 +73,7 @@ final class PeerAdmission implements PeerRules {
     public boolean isCertified(Predicate<String> isValidFor, @Nullable PeerHello hello) {
         Predicate<String> isAt = url -> ClusterMember.isPeerUrl(url)
                 && isValidFor.test(ClusterMember.address(url).getHostString());
-        Membership members = membership.get();
+        PeerDirectory members = directory();
         Map<Long, String> urls = members.peerUrls();
         if (hello == null || hello.clusterId() != identity.options().clusterId()) {
             return urls.values().stream().anyMatch(isAt);

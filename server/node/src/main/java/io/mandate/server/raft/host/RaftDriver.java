@@ -2,54 +2,50 @@ package io.mandate.server.raft.host;
 
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Message;
-import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
-import io.mandate.raft.Ready;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.SegmentLog;
-import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.NodeLoop;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.codec.MessageCodec;
+import io.mandate.server.raft.group.GroupContext;
+import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
-import io.mandate.server.raft.loop.LoopEvents;
-import io.mandate.server.raft.membership.Membership;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.membership.ChangeCoordinator;
+import io.mandate.server.raft.membership.GroupReconciler;
+import io.mandate.server.raft.membership.LivenessProbe;
+import io.mandate.server.raft.membership.PeerDirectory;
 import io.mandate.server.raft.placement.LeaderPlacement;
 import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the loop of a node does for the replicas of all groups: it handles all messages, writes the log and applies what
- * is committed. It gets time, network, disk and threads from its {@link RaftHost}.
+ * Takes the turns of a node's loop for all its groups: it handles their messages, writes the log and has them apply
+ * what is committed. It gets time, network, disk and threads from its {@link RaftHost}, or from a simulation.
  *
- * <p>The loop works in turns. A turn follows each round of reading from connections, and handles everything that has
- * arrived, for all groups: it sends a frame to each member, and forces the log once. What arrives meanwhile is the next
- * turn's, so batches are as large as the load makes them.
+ * <p>A turn follows each round of reading from connections, and handles everything that has arrived, for all groups: it
+ * sends a frame to each member, and forces the log once. What arrives meanwhile is the next turn's, so batches are as
+ * large as the load makes them.
  *
- * <p>Thread-safe are {@link #wake}, {@link #execute}, {@link #submit} and what has to do with the start and the end;
- * everything else runs on the loop, as one of its {@link LoopEvents}. Futures and listeners are called in the middle of
- * an event, so whatever they can call only adds to a queue, which a later event takes up.
+ * <p>{@link #connected}, {@link #died} and {@link #receive} are called on the loop. The other public methods are
+ * thread-safe.
  */
 public final class RaftDriver {
     private static final Logger LOG = LoggerFactory.getLogger(RaftDriver.class);
@@ -60,27 +56,23 @@ public final class RaftDriver {
     /** The interval of removing superseded history from memory, and of looking after the places of leaders. */
     private static final long HOUSEKEEPING_NANOS = 1_000_000_000;
 
-    /** A larger frame is sent before the turn ends: the receiver can begin with it. */
-    private static final int FRAME_BYTES = 1 << 20;
-
-    private final ReplicaOptions options;
+    private final long self;
     private final PeerVersions versions;
     private final NodeLoop loop;
-    private final PeerNetwork network;
-    private final Executor background;
     private final RandomGenerator random;
+    private final LoopTasks tasks;
+    private final List<RaftGroup> groups;
     private final List<RaftReplica> replicas;
-    private final Membership membership;
+    private final PeerDirectory directory;
+    private final LivenessProbe probe;
+    private final GroupReconciler reconciler;
+    private final ChangeCoordinator changes;
     private final LeaderPlacement placement;
-    private final CompletableFuture<String> failure = new CompletableFuture<>();
-    private final AtomicBoolean woken = new AtomicBoolean();
 
     // Only the loop uses what follows.
 
-    private final LoopEvents events = new LoopEvents(this::failed);
+    private final PeerFrames frames;
     private final LogWrites writes;
-    private final Map<Long, ByteBuf> frames = new HashMap<>();
-    private final Map<Long, Heartbeat> heartbeats = new HashMap<>();
 
     /** Null before the start and after the end. */
     private @Nullable SegmentLog log;
@@ -91,17 +83,8 @@ public final class RaftDriver {
     /** Null until {@link #drain} is called. */
     private @Nullable CompletableFuture<Void> drained;
 
-    /** The last heartbeat to a member, whose response is awaited. */
-    private record Heartbeat(long previousIndex, long sentNanos) {}
-
-    /**
-     * Creates the replicas; {@link #start} restores them.
-     *
-     * @param background reads and writes snapshots and old entries, one task at a time
-     * @param logWriter writes the log if its disk is slow, one task at a time
-     * @param random spreads elections
-     */
-    public RaftDriver(
+    /** Makes each part from those before it, so none of them knows the driver. */
+    private RaftDriver(
             ReplicaOptions options,
             PeerVersions versions,
             NodeLoop loop,
@@ -109,23 +92,75 @@ public final class RaftDriver {
             Executor background,
             Executor logWriter,
             RandomGenerator random) {
-        this.options = options;
+        this.self = options.memberId();
         this.versions = versions;
         this.loop = loop;
-        this.network = network;
-        this.background = background;
         this.random = random;
-        this.replicas = IntStream.range(0, options.settings().groups())
-                .mapToObj(group -> new RaftReplica(this, group))
-                .toList();
-        this.membership = new Membership(this);
-        this.placement = new LeaderPlacement(this);
-        this.writes = new LogWrites(this, logWriter, this::written);
+        this.tasks = new LoopTasks(loop, LOG);
+        List<RaftGroup> created = new ArrayList<>();
+        for (int group = 0; group < options.settings().groups(); group++) {
+            created.add(new RaftGroup(new GroupContext(group, options, versions, network, tasks, background)));
+        }
+        this.groups = List.copyOf(created);
+        this.replicas = groups.stream().map(RaftGroup::replica).toList();
+        this.directory = new PeerDirectory(options, network, tasks, groups);
+        this.probe = new LivenessProbe(self, network, replicas.get(0));
+        this.reconciler = new GroupReconciler(options, network, tasks, groups, directory);
+        this.changes = new ChangeCoordinator(options, network, tasks, groups, probe, reconciler);
+        this.placement = new LeaderPlacement(self, network, tasks, groups, probe);
+        PeerFrames outgoing = new PeerFrames(network, loop);
+        this.frames = outgoing;
+        this.writes = new LogWrites(tasks, logWriter, steps -> written(outgoing, steps));
+    }
+
+    /**
+     * Creates a driver with its groups; {@link #start} restores them.
+     *
+     * @param background reads and writes snapshots and old entries, one task at a time
+     * @param logWriter writes the log if its disk is slow, one task at a time
+     * @param random spreads elections
+     */
+    public static RaftDriver create(
+            ReplicaOptions options,
+            PeerVersions versions,
+            NodeLoop loop,
+            PeerNetwork network,
+            Executor background,
+            Executor logWriter,
+            RandomGenerator random) {
+        RaftDriver driver = new RaftDriver(options, versions, loop, network, background, logWriter, random);
+        driver.tasks.attach(driver::turn, driver::stopGroups);
+        driver.groups.forEach(RaftGroup::handleCalls);
+        return driver;
+    }
+
+    /** The node's replicas, indexed by the groups' numbers. */
+    public List<RaftReplica> replicas() {
+        return replicas;
+    }
+
+    /** The members of the cluster, and their changes. */
+    public MembershipService members() {
+        return changes;
+    }
+
+    /** The nodes that may connect. */
+    public PeerDirectory peers() {
+        return directory;
+    }
+
+    RaftGroup group(int number) {
+        return groups.get(number);
     }
 
     /** Completes with the reason if a group, or the log, fails; the node is then unusable. */
     public CompletableFuture<String> failure() {
-        return failure;
+        return tasks.failure();
+    }
+
+    /** Is completed with the reason when another node says that no group has this one any more. */
+    CompletableFuture<String> removal() {
+        return changes.removal();
     }
 
     /**
@@ -137,209 +172,109 @@ public final class RaftDriver {
      * @throws DamagedLogException if a snapshot before the log is missing or damaged
      */
     public void start(SegmentLog opened, Configuration initial) {
-        replicas.forEach(replica -> replica.start(opened, initial));
-        membership.handleCalls();
-        execute(() -> {
+        groups.forEach(group -> group.start(opened, initial, random));
+        probe.handleCalls();
+        changes.handleCalls();
+        reconciler.handleCalls();
+        tasks.execute(() -> {
             log = opened;
-            membership.tick();
+            reconciler.tick();
         });
         loop.schedule(this::keepHouse, HOUSEKEEPING_NANOS);
     }
 
-    /** Makes the loop take a turn, for something that was added to a replica. */
-    public void wake() {
-        if (!woken.get() && woken.compareAndSet(false, true)) {
-            try {
-                loop.executeAfterReading(this::turn);
-            } catch (RejectedExecutionException stopping) {
-                // stop() fails what is waiting
-            }
-        }
-    }
-
     /** Runs a task on the loop, and then a turn. After {@link #stop} it has no effect. */
     public void execute(Runnable task) {
-        try {
-            loop.execute(() -> {
-                events.handle(task);
-                wake();
-            });
-        } catch (RejectedExecutionException stopping) {
-            LOG.debug("task-dropped cause=\"the node is stopping\"");
-        }
-    }
-
-    /** Runs a task on the loop and returns its result; fails with STOPPED if the node has ended, or does by it. */
-    public <T> CompletableFuture<T> submit(Supplier<T> task) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        try {
-            loop.execute(() -> {
-                events.handle(() -> result.complete(task.get()));
-                if (!result.isDone()) {
-                    result.completeExceptionally(ReplicationException.stopping());
-                }
-                wake();
-            });
-        } catch (RejectedExecutionException stopping) {
-            result.completeExceptionally(ReplicationException.stopping());
-        }
-        return result;
-    }
-
-    /** A bug, or a failure of the disk, ends the node. No turn follows that would answer or expire its requests. */
-    private void failed(String reason) {
-        failure.complete(reason);
-        replicas.forEach(RaftReplica::stop);
+        tasks.execute(task);
     }
 
     // What happens in the network.
 
+    /** There is a new connection to a member. */
     public void connected(long member) {
-        replicas.forEach(replica -> replica.connected(member));
-    }
-
-    /** Whether a node was removed from the cluster, so that it must end. */
-    public boolean hasRemoved(long member) {
-        return membership.isRemoved(member);
-    }
-
-    /**
-     * Another node connects, and says where it is: after a change, this node may not know that yet.
-     *
-     * @return whether it may connect now; otherwise it tries again later
-     */
-    public boolean introduced(long member, String peerUrl) {
-        boolean admitted = membership.mayConnect(member);
-        if (admitted) {
-            membership.isAt(member, peerUrl);
-        }
-        return admitted;
+        groups.forEach(group -> group.connected(member));
     }
 
     /** A member's process has died. */
     public void died(long member) {
-        replicas.forEach(replica -> replica.died(member));
+        groups.forEach(group -> group.died(member));
     }
 
     /** Another member has sent a frame of messages. */
     public void receive(long from, ByteBuf frame) {
         long nowNanos = loop.nanoTime();
         while (frame.isReadable()) {
-            int group = frame.readableBytes() < 2 ? replicas.size() : frame.readUnsignedShort();
-            if (group >= replicas.size()) {
-                throw new TransportException("a message to a group beyond " + (replicas.size() - 1));
+            int group = frame.readableBytes() < 2 ? groups.size() : frame.readUnsignedShort();
+            if (group >= groups.size()) {
+                throw new TransportException("a message to a group beyond " + (groups.size() - 1));
             }
-            Message message = MessageCodec.read(from, options.memberId(), frame, versions);
+            Message message = MessageCodec.read(from, self, frame, versions);
             if (message instanceof AppendResponse response) {
-                heartbeatAnswered(response, nowNanos);
+                frames.answered(response, nowNanos);
             }
-            events.handle(() -> replicas.get(group).receive(message, nowNanos));
+            tasks.handle(() -> groups.get(group).receive(message, nowNanos));
         }
-        wake();
-    }
-
-    private void heartbeatAnswered(AppendResponse response, long nowNanos) {
-        Heartbeat heartbeat = heartbeats.get(response.from());
-        Histogram roundTrips = network.meters().roundTrips().get(response.from());
-        if (heartbeat != null && roundTrips != null && heartbeat.previousIndex() == response.requestedIndex()) {
-            heartbeats.remove(response.from());
-            roundTrips.observeNanos(nowNanos - heartbeat.sentNanos());
-        }
+        tasks.wake();
     }
 
     // A turn.
 
     private void turn() {
-        woken.set(false);
         SegmentLog opened = log;
         if (opened != null) {
-            events.handle(() -> turn(opened));
+            tasks.handle(() -> turn(opened));
         }
     }
 
-    /** What one group's core wants in a step of the turn. */
-    record Step(RaftReplica replica, Ready ready) {}
-
     private void turn(SegmentLog opened) {
         long nowNanos = loop.nanoTime();
-        replicas.forEach(replica -> replica.begin(nowNanos));
-        for (List<Step> steps = nextSteps(replicas); !steps.isEmpty(); steps = nextSteps(replicasOf(steps))) {
+        groups.forEach(group -> group.begin(nowNanos));
+        for (List<Step> steps = nextSteps(groups); !steps.isEmpty(); steps = nextSteps(groupsOf(steps))) {
             for (Step step : steps) {
-                add(step.replica(), step.ready().messages());
+                frames.add(step.group().number(), step.ready().messages());
             }
-            flush();
-            writes.add(opened, steps);
-            steps.forEach(step -> step.replica().proceed(step.ready()));
+            frames.flush();
+            steps.forEach(step -> step.group().addTo(writes.batch(), step.ready()));
+            writes.write(opened, steps);
+            steps.forEach(step -> step.group().proceed(step.ready()));
         }
         scheduleNext(nowNanos);
-        if (drained != null && replicas.stream().noneMatch(RaftReplica::expectsOutcomes)) {
+        if (drained != null && groups.stream().noneMatch(RaftGroup::expectsOutcomes)) {
             drained.complete(null);
         }
     }
 
     /** All that these steps, and those before, have to write is on the disk. */
-    private void written(List<Step> steps) {
+    private static void written(PeerFrames frames, List<Step> steps) {
         for (Step step : steps) {
-            add(step.replica(), step.ready().durableMessages());
+            frames.add(step.group().number(), step.ready().durableMessages());
         }
-        flush();
-        steps.forEach(step -> step.replica().persisted(step.ready()));
+        frames.flush();
+        steps.forEach(step -> step.group().persisted(step.ready()));
     }
 
-    private static List<Step> nextSteps(List<RaftReplica> active) {
+    private static List<Step> nextSteps(List<RaftGroup> active) {
         List<Step> steps = new ArrayList<>();
-        for (RaftReplica replica : active) {
-            replica.next().ifPresent(ready -> steps.add(new Step(replica, ready)));
+        for (RaftGroup group : active) {
+            group.next().ifPresent(ready -> steps.add(new Step(group, ready)));
         }
         return steps;
     }
 
-    private static List<RaftReplica> replicasOf(List<Step> steps) {
-        List<RaftReplica> active = new ArrayList<>(steps.size());
+    private static List<RaftGroup> groupsOf(List<Step> steps) {
+        List<RaftGroup> active = new ArrayList<>(steps.size());
         for (Step step : steps) {
-            active.add(step.replica());
+            active.add(step.group());
         }
         return active;
-    }
-
-    private void add(RaftReplica replica, List<Message> messages) {
-        for (Message message : messages) {
-            add(replica, message);
-        }
-    }
-
-    private void add(RaftReplica replica, Message message) {
-        long member = message.to();
-        if (!network.isConnected(member)) {
-            if (message instanceof AppendRequest) {
-                network.meters().heartbeatFailed();
-            }
-            return;
-        }
-        if (message instanceof AppendRequest request && request.entries().isEmpty()) {
-            heartbeats.put(member, new Heartbeat(request.previous().index(), loop.nanoTime()));
-        }
-        ByteBuf frame = frames.computeIfAbsent(member, first -> network.frame());
-        MessageCodec.write(replica.group(), message, frame);
-        if (frame.readableBytes() >= FRAME_BYTES) {
-            frames.remove(member);
-            network.send(member, frame);
-        }
-    }
-
-    private void flush() {
-        if (!frames.isEmpty()) {
-            frames.forEach(network::send);
-            frames.clear();
-        }
     }
 
     /** Sets the timer for what is due next, unless it fires earlier anyway. */
     private void scheduleNext(long nowNanos) {
         long dueNanos = nowNanos + TimeUnit.SECONDS.toNanos(1);
-        for (RaftReplica replica : replicas) {
-            dueNanos = earlier(dueNanos, replica.dueNanos());
-            if (replica.hasWaiting()) {
+        for (RaftGroup group : groups) {
+            dueNanos = earlier(dueNanos, group.dueNanos());
+            if (group.hasWaiting()) {
                 dueNanos = earlier(dueNanos, nowNanos + EXPIRY_NANOS);
             }
         }
@@ -349,7 +284,7 @@ public final class RaftDriver {
                 present.cancel(false);
             }
             timerNanos = dueNanos;
-            timer = loop.schedule(this::wake, Math.max(0, dueNanos - loop.nanoTime()));
+            timer = loop.schedule(tasks::wake, Math.max(0, dueNanos - loop.nanoTime()));
         }
     }
 
@@ -358,18 +293,18 @@ public final class RaftDriver {
     }
 
     private void keepHouse() {
-        events.handle(() -> {
-            replicas.forEach(this::trim);
+        tasks.handle(() -> {
+            groups.forEach(this::trim);
             placement.tick(loop.nanoTime());
-            membership.tick();
+            reconciler.tick();
         });
         loop.schedule(this::keepHouse, HOUSEKEEPING_NANOS);
     }
 
     /** Removes superseded history, some in each task, so that other tasks run in between. */
-    private void trim(RaftReplica replica) {
-        if (replica.trim()) {
-            loop.execute(() -> events.handle(() -> trim(replica)));
+    private void trim(RaftGroup group) {
+        if (group.trim()) {
+            loop.execute(() -> tasks.handle(() -> trim(group)));
         }
     }
 
@@ -393,7 +328,7 @@ public final class RaftDriver {
             // Not an event: a node that has failed must stop, too.
             return CompletableFuture.runAsync(
                     () -> {
-                        replicas.forEach(RaftReplica::stop);
+                        stopGroups();
                         log = null;
                         writes.stop();
                     },
@@ -403,42 +338,7 @@ public final class RaftDriver {
         }
     }
 
-    // What the replicas use.
-
-    public List<RaftReplica> replicas() {
-        return replicas;
-    }
-
-    /** The members of the cluster, and their changes. */
-    public MembershipService members() {
-        return membership;
-    }
-
-    public Membership membership() {
-        return membership;
-    }
-
-    public ReplicaOptions options() {
-        return options;
-    }
-
-    public PeerVersions versions() {
-        return versions;
-    }
-
-    public NodeLoop loop() {
-        return loop;
-    }
-
-    public PeerNetwork network() {
-        return network;
-    }
-
-    public Executor background() {
-        return background;
-    }
-
-    public RandomGenerator random() {
-        return random;
+    private void stopGroups() {
+        groups.forEach(RaftGroup::stop);
     }
 }

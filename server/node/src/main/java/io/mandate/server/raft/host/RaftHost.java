@@ -11,11 +11,11 @@ import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.identity.JoinHandshake;
 import io.mandate.server.raft.loop.NettyLoop;
-import io.mandate.server.raft.membership.Membership;
 import io.mandate.server.raft.transport.PeerListener;
 import io.mandate.server.raft.transport.PeerTransport;
 import io.mandate.server.raft.transport.PeerVersions;
@@ -94,15 +94,16 @@ public final class RaftHost implements AutoCloseable {
         this.loops = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("node-loop", true), NioIoHandler.newFactory());
         this.loop = (SingleThreadEventLoop) loops.next();
+        PeerAdmission admission = new PeerAdmission(identity);
         this.transport = new PeerTransport(
                 identity.hello(versions, given.peerUrl(given.ownAddress())),
                 options.others(),
-                new PeerAdmission(identity, this::membership),
+                admission,
                 options.security(),
                 loop);
         this.background = occasionalThread("snapshots");
         this.logWriter = occasionalThread("log-writer");
-        this.driver = new RaftDriver(
+        this.driver = RaftDriver.create(
                 options,
                 versions,
                 new NettyLoop(loop),
@@ -110,6 +111,7 @@ public final class RaftHost implements AutoCloseable {
                 background,
                 logWriter,
                 RandomGenerator.of("L64X128MixRandom"));
+        admission.consult(driver.peers());
     }
 
     /** One task at a time, on a thread that ends when there is none for a while. */
@@ -137,12 +139,12 @@ public final class RaftHost implements AutoCloseable {
 
     /** Completes with the reason if the cluster has removed this node, which must then be stopped. */
     public CompletableFuture<String> removal() {
-        return membership().removal();
+        return driver.removal();
     }
 
     /** The members of the cluster, and their changes. */
     public MembershipService members() {
-        return membership();
+        return driver.members();
     }
 
     /** What a member says of itself, this one or another. Fails after a second. */
@@ -162,10 +164,6 @@ public final class RaftHost implements AutoCloseable {
 
     private Path logDirectory() {
         return options.dataDirectory().resolve("log");
-    }
-
-    private Membership membership() {
-        return driver.membership();
     }
 
     /** The durations of forces of the log, in seconds. */
@@ -318,6 +316,10 @@ public final class RaftHost implements AutoCloseable {
     @Override
     public void close() {
         stop();
+    }
+
+    RaftGroup group(int number) {
+        return driver.group(number);
     }
 
     /** The version of the peer protocol that all members speak, the highest for log entries. */

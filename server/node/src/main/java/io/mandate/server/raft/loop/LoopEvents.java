@@ -2,35 +2,37 @@ package io.mandate.server.raft.loop;
 
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.FailedLogException;
-import io.mandate.server.raft.host.RaftDriver;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The way into the state of a node's groups. It handles one event at a time: an event that arises while another one is
  * handled waits until that is complete. An event that throws may have changed half of the state, so none is handled
  * after it. Confined to the loop.
  */
-public final class LoopEvents {
-    /** Operators know the line {@code node-failed} by the name of the driver. */
-    private static final Logger LOG = LoggerFactory.getLogger(RaftDriver.class);
-
+final class LoopEvents {
+    private final Logger log;
     private final Consumer<String> onFailure;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean handling;
     private boolean failed;
 
-    /** @param onFailure is told the reason, once, if an event throws */
-    public LoopEvents(Consumer<String> onFailure) {
+    /**
+     * Creates the events of a node.
+     *
+     * @param log gets the line {@code node-failed}
+     * @param onFailure is told the reason, once, if an event throws
+     */
+    LoopEvents(Logger log, Consumer<String> onFailure) {
+        this.log = log;
         this.onFailure = onFailure;
     }
 
     /** Handles an event now, or after the present one and those that wait for it; after a failure, never. */
-    public void handle(Runnable event) {
+    void handle(Runnable event) {
         if (failed) {
             return;
         }
@@ -45,12 +47,12 @@ public final class LoopEvents {
             }
         } catch (FailedLogException | DamagedLogException | UncheckedIOException environment) {
             failed = true;
-            LOG.error("node-failed cause=\"{}\"", environment.getMessage());
-            LOG.debug("node-failed", environment);
+            log.error("node-failed cause=\"{}\"", environment.getMessage());
+            log.debug("node-failed", environment);
             onFailure.accept(String.valueOf(environment.getMessage()));
         } catch (RuntimeException | Error bug) {
             failed = true;
-            LOG.error("node-failed", bug);
+            log.error("node-failed", bug);
             onFailure.accept(bug.toString());
         } finally {
             handling = false;

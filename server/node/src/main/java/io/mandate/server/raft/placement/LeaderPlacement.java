@@ -2,8 +2,10 @@ package io.mandate.server.raft.placement;
 
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.ReplicationException;
-import io.mandate.server.raft.group.RaftReplica;
-import io.mandate.server.raft.host.RaftDriver;
+import io.mandate.server.raft.group.RaftGroup;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.membership.LivenessProbe;
+import io.mandate.server.raft.transport.PeerNetwork;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,9 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class LeaderPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderPlacement.class);
 
-    /** The lag allowed for a successor: some milliseconds of replication. */
-    public static final long LAG_ENTRIES_MAX = 64;
-
     /** A successor must answer within this time. The group serves meanwhile. */
     private static final long ANSWER_MILLIS_MAX = 250;
 
@@ -30,22 +29,26 @@ public final class LeaderPlacement {
     private static final int ATTEMPTS_MAX = 6;
 
     private final long self;
-
-    private final RaftDriver driver;
-    private final List<RaftReplica> replicas;
+    private final PeerNetwork network;
+    private final LoopTasks loop;
+    private final List<RaftGroup> groups;
+    private final LivenessProbe probe;
     private final LeaderBalance balance;
     private volatile boolean stopping;
 
-    public LeaderPlacement(RaftDriver driver) {
-        this.self = driver.options().memberId();
-        this.driver = driver;
-        this.replicas = driver.replicas();
-        this.balance = new LeaderBalance(replicas.size());
+    public LeaderPlacement(
+            long self, PeerNetwork network, LoopTasks loop, List<RaftGroup> groups, LivenessProbe probe) {
+        this.self = self;
+        this.network = network;
+        this.loop = loop;
+        this.groups = groups;
+        this.probe = probe;
+        this.balance = new LeaderBalance(groups.size());
     }
 
     /** The members that can lead, in the order of their addresses, which is the same on all nodes. */
     private List<Long> members() {
-        return driver.membership().members().voters().stream()
+        return groups.get(0).replica().members().voters().stream()
                 .sorted(Comparator.comparing(ClusterMember::peerUrl))
                 .map(ClusterMember::id)
                 .toList();
@@ -53,41 +56,40 @@ public final class LeaderPlacement {
 
     /** Must be called several times within three seconds. A single group is not moved: there is nothing to balance. */
     public void tick(long nowNanos) {
-        List<Long> members = replicas.size() == 1 || stopping ? List.of() : members();
+        List<Long> members = groups.size() == 1 || stopping ? List.of() : members();
         if (members.isEmpty()) {
             return;
         }
         List<LeaderBalance.GroupView> views = new ArrayList<>();
-        for (RaftReplica replica : replicas) {
-            long preferred = preferred(replica.group(), members);
+        for (RaftGroup group : groups) {
+            long preferred = preferred(group.number(), members);
             boolean isOther = preferred != self;
             views.add(new LeaderBalance.GroupView(
-                    replica.leads(), isOther, isOther && driver.network().isConnected(preferred)));
+                    group.replica().leads(), isOther, isOther && network.isConnected(preferred)));
         }
-        balance.next(nowNanos, views).ifPresent(group -> move(group, preferred(group, members)));
+        balance.next(nowNanos, views).ifPresent(group -> move(groups.get(group), preferred(group, members)));
     }
 
     private static long preferred(int group, List<Long> members) {
         return members.get(LeaderBalance.preferredPosition(group, members.size()));
     }
 
-    private void move(int group, long target) {
-        RaftReplica replica = replicas.get(group);
+    private void move(RaftGroup group, long target) {
         CompletableFuture<Boolean> fit =
-                replica.configuration().isVoter(target) && replica.lagOf(target) <= LAG_ENTRIES_MAX
-                        ? driver.membership().isRunning(target, ANSWER_MILLIS_MAX)
+                group.core().configuration().isVoter(target) && group.core().keepsUp(target)
+                        ? probe.isRunning(target, ANSWER_MILLIS_MAX)
                         : CompletableFuture.completedFuture(false);
         CompletableFuture<Void> moved = fit.thenCompose(
-                isFit -> isFit && !stopping ? replica.transferTo(target) : CompletableFuture.completedFuture(null));
+                isFit -> isFit && !stopping ? group.transfer().to(target) : CompletableFuture.completedFuture(null));
         moved.whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.info(
                         "leader-not-placed group={} member={} cause=\"{}\"",
-                        group,
+                        group.number(),
                         Long.toHexString(target),
                         ReplicationException.causeOf(failure).getMessage());
             }
-            driver.execute(() -> balance.ended(group, driver.loop().nanoTime()));
+            loop.execute(() -> balance.ended(group.number(), loop.nanoTime()));
         });
     }
 
@@ -98,36 +100,36 @@ public final class LeaderPlacement {
     public CompletableFuture<Void> handOver() {
         stopping = true;
         List<Long> members = members();
-        if (members.size() <= 1 || replicas.stream().noneMatch(RaftReplica::leads)) {
+        if (members.size() <= 1
+                || groups.stream().noneMatch(group -> group.replica().leads())) {
             return CompletableFuture.completedFuture(null);
         }
         return runningMembers(ATTEMPTS_MAX)
-                .thenCompose(running -> CompletableFuture.allOf(replicas.stream()
-                        .filter(RaftReplica::leads)
-                        .map(replica -> handOver(replica, members, running))
+                .thenCompose(running -> CompletableFuture.allOf(groups.stream()
+                        .filter(group -> group.replica().leads())
+                        .map(group -> handOver(group, members, running))
                         .toArray(CompletableFuture<?>[]::new)));
     }
 
     /** Asks again if no other member has answered: this node may be the slow one. */
     private CompletableFuture<Set<Long>> runningMembers(int attempts) {
-        return driver.membership()
-                .runningMembers(ANSWER_MILLIS_MAX)
+        return probe.runningMembers(ANSWER_MILLIS_MAX)
                 .thenCompose(running -> attempts == 1 || running.stream().anyMatch(member -> member != self)
                         ? CompletableFuture.completedFuture(running)
                         : runningMembers(attempts - 1));
     }
 
-    private CompletableFuture<Void> handOver(RaftReplica replica, List<Long> members, Set<Long> running) {
+    private CompletableFuture<Void> handOver(RaftGroup group, List<Long> members, Set<Long> running) {
         List<Long> inOrder = new ArrayList<>(members);
-        Collections.rotate(inOrder, -LeaderBalance.preferredPosition(replica.group(), members.size()));
+        Collections.rotate(inOrder, -LeaderBalance.preferredPosition(group.number(), members.size()));
         inOrder.retainAll(running);
-        return replica.successor(inOrder)
+        return loop.submit(() -> group.core().successor(inOrder))
                 .thenCompose(successor -> successor.isPresent()
-                        ? replica.transferTo(successor.getAsLong())
+                        ? group.transfer().to(successor.getAsLong())
                         : CompletableFuture.failedFuture(new IllegalStateException("no other voter answers")))
                 .handle((moved, failure) -> {
                     if (failure != null) {
-                        LOG.info("hand-over-failed group={} cause=\"{}\"", replica.group(), cause(failure));
+                        LOG.info("hand-over-failed group={} cause=\"{}\"", group.number(), cause(failure));
                     }
                     return null;
                 });

@@ -65,7 +65,7 @@ public final class RequestBatch implements Command {
         return new RequestBatch(entry.array(), proposals);
     }
 
-    /** @param entry an entry of the log, as {@code EntryCodec} defines it */
+    /** The batch in an entry of the log, as {@code EntryCodec} defines it. */
     public static RequestBatch ofEntry(byte[] entry) {
         return new RequestBatch(entry, List.of());
     }
@@ -98,7 +98,11 @@ public final class RequestBatch implements Command {
         proposals = List.of();
     }
 
-    /** @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch */
+    /**
+     * The requests, which are decoded unless this node has proposed them.
+     *
+     * @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch
+     */
     public List<Request> requests(PeerVersions versions) {
         if (proposals.isEmpty()) {
             return decode(encoded(), versions, (request, bytes) -> request);
@@ -138,7 +142,11 @@ public final class RequestBatch implements Command {
         return Optional.empty();
     }
 
-    /** @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch */
+    /**
+     * Decodes a batch without the header of an entry.
+     *
+     * @throws UnreadableBatchException if a node that speaks {@code versions} cannot read the batch
+     */
     public static <T> List<T> decode(ByteBuffer bytes, PeerVersions versions, Decoded<T> decoded) {
         rejectionReason(bytes, versions).ifPresent(reason -> {
             throw new UnreadableBatchException(reason);

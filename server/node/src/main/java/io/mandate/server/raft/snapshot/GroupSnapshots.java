@@ -8,9 +8,9 @@ import io.mandate.raft.RaftCore;
 import io.mandate.raft.Ready;
 import io.mandate.raft.Snapshot;
 import io.mandate.server.log.LogBatch;
+import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
-import io.mandate.server.raft.group.RaftReplica;
-import io.mandate.server.raft.host.RaftDriver;
+import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.snapshot.SnapshotFiles.Stored;
 import io.mandate.server.raft.transport.PeerNetwork;
 import java.util.ArrayDeque;
@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * The snapshots of a group: they are saved from time to time, so that the log can begin later; they are sent to members
  * that lack the beginning of the log; and those of a leader are loaded, for the core to install them.
  *
- * <p>Runs on the node's loop, except for {@link #isLoading}. Files are read and written in the background.
+ * <p>Runs on the node's loop, except for {@link #isLoading} and what is called before the group has started. Files are
+ * read and written in the background.
  */
 public final class GroupSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
@@ -47,11 +49,11 @@ public final class GroupSnapshots {
 
     private record Received(Stored stored, Keyspace content) {}
 
-    private final RaftDriver driver;
-    private final RaftReplica replica;
     private final int group;
     private final long self;
     private final PeerNetwork network;
+    private final LoopTasks loop;
+    private final Executor background;
     private final long snapshotCount;
     private final SnapshotInterval interval;
     private final SnapshotFiles files;
@@ -75,16 +77,34 @@ public final class GroupSnapshots {
     /** The first entry that the log must keep; 0 if nothing has changed since the log was told. */
     private long keepFrom;
 
-    public GroupSnapshots(RaftDriver driver, RaftReplica replica) {
-        this.driver = driver;
-        this.replica = replica;
-        this.group = replica.group();
-        this.self = driver.options().memberId();
-        this.network = driver.network();
-        this.snapshotCount = driver.options().settings().snapshotCount();
+    /** Passes a message to the group's core, on the loop; null until the group has started. */
+    private volatile @Nullable Consumer<Message> receiver;
+
+    /**
+     * Creates the snapshots of a group.
+     *
+     * @param background reads and writes the files, one task at a time
+     */
+    public GroupSnapshots(int group, ReplicaOptions options, PeerNetwork network, LoopTasks loop, Executor background) {
+        this.group = group;
+        this.self = options.memberId();
+        this.network = network;
+        this.loop = loop;
+        this.background = background;
+        this.snapshotCount = options.settings().snapshotCount();
         this.interval = new SnapshotInterval(snapshotCount);
-        this.files = SnapshotFiles.of(driver.options().dataDirectory(), group);
-        this.transfer = new SnapshotTransfer(network, group, self, files, driver.background(), this::load);
+        this.files = SnapshotFiles.of(options.dataDirectory(), group);
+        this.transfer = new SnapshotTransfer(network, group, self, files, background);
+    }
+
+    /** Takes the snapshots that other members send. They are refused until {@link #deliverTo} is called. */
+    public void handleCalls() {
+        transfer.receive(this::load);
+    }
+
+    /** The group has started: from now on {@code started} is told, on the loop, of each snapshot that was loaded. */
+    public void deliverTo(Consumer<Message> started) {
+        receiver = started;
     }
 
     /** Whether a snapshot, the leader's or the one on disk, is being loaded. Thread-safe. */
@@ -117,11 +137,11 @@ public final class GroupSnapshots {
     public void save(RaftCore core, Snapshot snapshot, KeyspaceSnapshot content) {
         saving = true;
         interval.restart();
-        driver.background().execute(() -> {
+        background.execute(() -> {
             try {
                 Stored stored = files.write(content, snapshot);
                 files.deleteBefore(stored);
-                driver.execute(() -> {
+                loop.execute(() -> {
                     interval.saved(stored.bytes());
                     compact(core, snapshot.last().index());
                 });
@@ -129,7 +149,7 @@ public final class GroupSnapshots {
                 // The log keeps everything, and the next snapshot may succeed.
                 LOG.error("snapshot-failed group={} cause=\"{}\"", group, failed.toString());
             } finally {
-                driver.execute(() -> saving = false);
+                loop.execute(() -> saving = false);
             }
         });
     }
@@ -170,7 +190,7 @@ public final class GroupSnapshots {
         sending++;
         transfer.send(request.member(), request.term()).whenComplete((sent, failure) -> {
             logSent(request.member(), failure);
-            driver.execute(() -> {
+            loop.execute(() -> {
                 sending--;
                 core.snapshotSent(request.member());
             });
@@ -192,17 +212,16 @@ public final class GroupSnapshots {
 
     /** Another member has sent a snapshot: it is read before the core hears of it. Runs in the background. */
     private void load(long sender, long term, Stored stored) {
-        if (!replica.isStarted()) {
+        Consumer<Message> started = receiver;
+        if (started == null) {
             throw new IllegalStateException("group " + group + " of this node is starting: send it again");
         }
         loading = true;
         try {
             Keyspace content = SnapshotFiles.load(stored, KeyspaceLimits.DEFAULT);
-            driver.execute(() -> {
+            loop.execute(() -> {
                 received.put(stored.snapshot(), new Received(stored, content));
-                replica.receive(
-                        new Message.SnapshotReceived(sender, self, term, stored.snapshot()),
-                        driver.loop().nanoTime());
+                started.accept(new Message.SnapshotReceived(sender, self, term, stored.snapshot()));
             });
         } finally {
             loading = false;

@@ -43,17 +43,18 @@ final class SnapshotTransfer {
     private final long self;
     private final SnapshotFiles files;
     private final Executor executor;
-    private final Receiver receiver;
 
-    SnapshotTransfer(
-            PeerNetwork network, int group, long self, SnapshotFiles files, Executor executor, Receiver receiver) {
+    SnapshotTransfer(PeerNetwork network, int group, long self, SnapshotFiles files, Executor executor) {
         this.network = network;
         this.group = group;
         this.self = self;
         this.files = files;
         this.executor = executor;
-        this.receiver = receiver;
-        network.handle(group, PeerMessages.SNAPSHOT_PART, this::handlePart);
+    }
+
+    /** Takes the parts that other members send. */
+    void receive(Receiver receiver) {
+        network.handle(group, PeerMessages.SNAPSHOT_PART, part -> handlePart(part, receiver));
     }
 
     /** Completes when the member has the latest snapshot, or fails. */
@@ -116,7 +117,7 @@ final class SnapshotTransfer {
         }
     }
 
-    private CompletableFuture<byte[]> handlePart(byte[] part) {
+    private CompletableFuture<byte[]> handlePart(byte[] part, Receiver receiver) {
         if (part.length <= HEADER_BYTES) {
             throw new IllegalArgumentException("a part of a snapshot of " + part.length + " bytes");
         }

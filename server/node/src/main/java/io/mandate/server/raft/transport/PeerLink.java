@@ -68,7 +68,7 @@ final class PeerLink {
     /** A call that waits for its response. */
     private record Call(CompletableFuture<byte[]> response, Future<?> timeout) {}
 
-    private final PeerTransport transport;
+    private final PeerEndpoint endpoint;
     private final long member;
 
     /** Tried in turn. */
@@ -88,8 +88,8 @@ final class PeerLink {
     /** The member and its latest address, for the log. */
     private volatile String peer;
 
-    PeerLink(PeerTransport transport, long member, List<InetSocketAddress> addresses) {
-        this.transport = transport;
+    PeerLink(PeerEndpoint endpoint, long member, List<InetSocketAddress> addresses) {
+        this.endpoint = endpoint;
         this.member = member;
         this.addresses = addresses;
         this.peer = name(addresses.get(0));
@@ -123,7 +123,7 @@ final class PeerLink {
         List<InetSocketAddress> candidates = addresses;
         InetSocketAddress address = candidates.get(failures % candidates.size());
         peer = name(address);
-        transport.resolve(address).thenAcceptAsync(this::connectTo, transport.eventLoop());
+        endpoint.resolve(address).thenAcceptAsync(this::connectTo, endpoint.eventLoop());
     }
 
     private void connectTo(InetSocketAddress address) {
@@ -138,7 +138,7 @@ final class PeerLink {
             return;
         }
         ChannelFuture connection = new Bootstrap()
-                .group(transport.eventLoop())
+                .group(endpoint.eventLoop())
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
@@ -149,7 +149,7 @@ final class PeerLink {
                     @Override
                     protected void initChannel(Channel channel) {
                         FrameDecoder decoder = new FrameDecoder();
-                        PortTls security = transport.security();
+                        PortTls security = endpoint.security();
                         if (security != null) {
                             channel.pipeline().addLast(security.connecting(channel, address));
                         }
@@ -163,7 +163,7 @@ final class PeerLink {
                 boolean portClosed = result.cause() instanceof ConnectException
                         && !(result.cause() instanceof ConnectTimeoutException);
                 if (portClosed) {
-                    transport.notifyListeners(listener -> listener.portClosed(member));
+                    endpoint.notifyListeners(listener -> listener.portClosed(member));
                 }
                 connectLater(backoffMillis());
             }
@@ -179,7 +179,7 @@ final class PeerLink {
 
     private void connectLater(int millis) {
         if (!closed) {
-            transport.eventLoop().schedule(this::connect, millis, TimeUnit.MILLISECONDS);
+            endpoint.eventLoop().schedule(this::connect, millis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -187,12 +187,12 @@ final class PeerLink {
     boolean send(ByteBuf messages) {
         Channel channel = establishedChannel;
         if (channel == null || !channel.isWritable()) {
-            transport.meters().failedSends.increment();
+            endpoint.meters().failedSends.increment();
             messages.release();
             return false;
         }
         Frame.finish(messages);
-        transport.meters().sentBytes.add(messages.readableBytes());
+        endpoint.meters().sentBytes.add(messages.readableBytes());
         channel.writeAndFlush(messages, channel.voidPromise());
         return true;
     }
@@ -200,15 +200,14 @@ final class PeerLink {
     CompletableFuture<byte[]> call(int group, int kind, byte[] request, long timeoutMillis) {
         Channel channel = establishedChannel;
         if (channel == null || !channel.isWritable() || pending.size() >= CALLS_MAX) {
-            transport.meters().failedSends.increment();
+            endpoint.meters().failedSends.increment();
             return CompletableFuture.failedFuture(new TransportException(
                     channel == null ? "not connected to " + peer : "too much is waiting to be sent to " + peer, true));
         }
         long id = nextCallId.incrementAndGet();
         ByteBuf frame = Frame.call(channel.alloc(), kind, id, group, request);
-        transport.meters().sentBytes.add(frame.readableBytes());
-        Future<?> timeout = transport
-                .eventLoop()
+        endpoint.meters().sentBytes.add(frame.readableBytes());
+        Future<?> timeout = endpoint.eventLoop()
                 .schedule(
                         () -> fail(id, peer + " did not answer within " + timeoutMillis + " ms"),
                         timeoutMillis,
@@ -217,7 +216,7 @@ final class PeerLink {
         pending.put(id, new Call(response, timeout));
         channel.writeAndFlush(frame).addListener(result -> {
             if (!result.isSuccess()) {
-                transport.meters().failedSends.increment();
+                endpoint.meters().failedSends.increment();
                 fail(id, "sending to " + peer + " failed: " + result.cause());
             }
         });
@@ -255,7 +254,7 @@ final class PeerLink {
         protected void channelIdle(ChannelHandlerContext context, IdleStateEvent silence) {
             if (silence.isFirst()) {
                 // No call has the id 0, so the response is only read.
-                context.channel().writeAndFlush(Frame.call(context.alloc(), PeerTransport.PING, 0, 0, new byte[0]));
+                context.channel().writeAndFlush(Frame.call(context.alloc(), PeerEndpoint.PING, 0, 0, new byte[0]));
             } else {
                 LOG.info("peer-silent peer={} after-millis={}", peer, SILENCE_MILLIS_MAX);
                 context.close();
@@ -285,12 +284,12 @@ final class PeerLink {
                             },
                             WELCOME_MILLIS_MAX,
                             TimeUnit.MILLISECONDS);
-            context.writeAndFlush(Frame.hello(context.alloc(), Frame.KIND_HELLO, transport.hello()));
+            context.writeAndFlush(Frame.hello(context.alloc(), Frame.KIND_HELLO, endpoint.hello()));
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-            transport.meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
+            endpoint.meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
             byte kind = frame.readByte();
             frame.skipBytes(1); // the kind of the call
             long id = frame.readLong();
@@ -301,7 +300,7 @@ final class PeerLink {
                 String reason = Frame.text(frame);
                 refuse(context.channel(), reason);
                 if (id == Frame.REMOVED) {
-                    transport.notifyListeners(listener -> listener.removed(reason));
+                    endpoint.notifyListeners(listener -> listener.removed(reason));
                 }
             } else if (establishedChannel == context.channel()) {
                 handleResponse(kind, id, frame);
@@ -314,7 +313,7 @@ final class PeerLink {
         private void welcome(Channel channel, ByteBuf frame, long highest) {
             PeerHello hello;
             try {
-                hello = PeerHello.read(frame, highest, transport.hello().versions());
+                hello = PeerHello.read(frame, highest, endpoint.hello().versions());
             } catch (VersionsApartException apart) {
                 refuse(channel, String.valueOf(apart.getMessage()));
                 return;
@@ -323,8 +322,7 @@ final class PeerLink {
                 refuse(channel, "member " + Long.toHexString(hello.memberId()) + " is at this address");
                 return;
             }
-            transport
-                    .validate(hello)
+            endpoint.validate(hello)
                     .whenComplete((rejection, failure) -> channel.eventLoop().execute(() -> {
                         if (failure != null) {
                             refuse(channel, String.valueOf(failure.getMessage()));
@@ -337,7 +335,7 @@ final class PeerLink {
                             establishedChannel = channel;
                             channel.pipeline().addFirst(new SilenceDetector());
                             LOG.info("peer-connected peer={} versions={}", peer, hello.versions());
-                            transport.notifyListeners(listener -> listener.connected(member));
+                            endpoint.notifyListeners(listener -> listener.connected(member));
                         }
                     }));
         }
@@ -345,7 +343,7 @@ final class PeerLink {
         private void refuse(Channel channel, String reason) {
             refused = true;
             LOG.warn("peer-refused peer={} reason={}", peer, Quoted.of(reason));
-            transport.notifyListeners(listener -> listener.refused(member, reason));
+            endpoint.notifyListeners(listener -> listener.refused(member, reason));
             channel.close();
         }
 
@@ -374,7 +372,7 @@ final class PeerLink {
                 establishedChannel = null;
                 pending.keySet().forEach(id -> fail(id, "connection to " + peer + " lost"));
                 LOG.info("peer-connection-lost peer={}", peer);
-                transport.notifyListeners(listener -> listener.connectionLost(member));
+                endpoint.notifyListeners(listener -> listener.connectionLost(member));
             }
             if (wasEstablished && !closed) {
                 connect();
@@ -385,7 +383,7 @@ final class PeerLink {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            transport.rejected(peer, cause);
+            endpoint.rejected(peer, cause);
             context.close();
         }
     }

@@ -18,6 +18,16 @@ public interface PeerNetwork {
         CompletableFuture<byte[]> handle(byte[] request);
     }
 
+    /** Receives what other nodes {@linkplain #send send}. */
+    interface MessageReceiver {
+        /**
+         * Reads the messages in a frame, on the event loop.
+         *
+         * @throws TransportException if they are malformed: the connection is then closed
+         */
+        void receive(long from, ByteBuf messages);
+    }
+
     boolean isConnected(long member);
 
     /** The number of other members that are connected now. */

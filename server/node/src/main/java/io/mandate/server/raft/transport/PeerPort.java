@@ -40,7 +40,7 @@ final class PeerPort {
     /** The most connections, of members and others: a few hundred times what a cluster needs. */
     private static final int CONNECTIONS_MAX = 1_024;
 
-    private final PeerTransport transport;
+    private final PeerEndpoint endpoint;
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     /** The connected members' connections. Used on the event loop only. */
@@ -48,14 +48,14 @@ final class PeerPort {
 
     private @Nullable Channel listening;
 
-    PeerPort(PeerTransport transport) {
-        this.transport = transport;
+    PeerPort(PeerEndpoint endpoint) {
+        this.endpoint = endpoint;
     }
 
     void listen(InetSocketAddress address) throws IOException {
         try {
             listening = new ServerBootstrap()
-                    .group(transport.eventLoop())
+                    .group(endpoint.eventLoop())
                     .channel(NioServerSocketChannel.class)
                     .option(ChannelOption.SO_REUSEADDR, true)
                     .childOption(ChannelOption.TCP_NODELAY, true)
@@ -65,7 +65,7 @@ final class PeerPort {
                         @Override
                         protected void initChannel(Channel channel) {
                             if (connections.size() >= CONNECTIONS_MAX) {
-                                transport.rejected(
+                                endpoint.rejected(
                                         channel.remoteAddress(),
                                         new TransportException(
                                                 "the limit of " + CONNECTIONS_MAX + " connections is reached"));
@@ -73,7 +73,7 @@ final class PeerPort {
                                 return;
                             }
                             FrameDecoder decoder = new FrameDecoder();
-                            PortTls security = transport.security();
+                            PortTls security = endpoint.security();
                             if (security != null) {
                                 channel.pipeline().addLast(security.accepted(channel));
                             }
@@ -101,9 +101,9 @@ final class PeerPort {
 
     void close() {
         if (listening != null) {
-            listening.close().awaitUninterruptibly(PeerTransport.CLOSE_MILLIS_MAX);
+            listening.close().awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX);
         }
-        connections.close().awaitUninterruptibly(PeerTransport.CLOSE_MILLIS_MAX);
+        connections.close().awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX);
     }
 
     /**
@@ -144,7 +144,7 @@ final class PeerPort {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-            transport.meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
+            endpoint.meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
             byte kind = frame.readByte();
             int type = frame.readUnsignedByte();
             long id = frame.readLong();
@@ -155,9 +155,9 @@ final class PeerPort {
                 handshakeStarted = true;
                 join(context, frame);
             } else if (member != 0 && kind == Frame.KIND_MESSAGES) {
-                transport.received(member, frame);
+                endpoint.received(member, frame);
             } else if (member != 0 && kind == Frame.KIND_CALL) {
-                transport.handleCall(context.channel(), type, id, frame);
+                endpoint.handleCall(context.channel(), type, id, frame);
             } else {
                 throw new TransportException("a frame of kind " + kind + " where none is expected");
             }
@@ -165,14 +165,14 @@ final class PeerPort {
 
         /** Throws unless the connection's certificate is a member's: the connection is then closed without a word. */
         private void requireCertified(ChannelHandlerContext context, @Nullable PeerHello hello) {
-            PortTls security = transport.security();
+            PortTls security = endpoint.security();
             if (security == null || !security.isMutual()) {
                 return;
             }
             X509Certificate certificate = CertificateNames.certificateOf(
                             context.pipeline().get(SslHandler.class).engine().getSession())
                     .orElseThrow();
-            if (!transport.rules().isCertified(host -> CertificateNames.isValidFor(certificate, host), hello)) {
+            if (!endpoint.rules().isCertified(host -> CertificateNames.isValidFor(certificate, host), hello)) {
                 throw new TransportException("its certificate, of " + certificate.getSubjectX500Principal()
                         + ", is not valid for the host in the member's peer URL");
             }
@@ -182,8 +182,7 @@ final class PeerPort {
             requireCertified(context, null);
             byte[] request = new byte[frame.readableBytes()];
             frame.readBytes(request);
-            transport
-                    .join(request)
+            endpoint.join(request)
                     .whenComplete((response, failure) -> context.writeAndFlush(
                                     response == null
                                             ? Frame.text(
@@ -198,7 +197,7 @@ final class PeerPort {
         private void handshake(ChannelHandlerContext context, ByteBuf frame, long highest) {
             try {
                 PeerHello hello =
-                        PeerHello.read(frame, highest, transport.hello().versions());
+                        PeerHello.read(frame, highest, endpoint.hello().versions());
                 requireCertified(context, hello);
                 validate(context, hello);
             } catch (VersionsApartException apart) {
@@ -208,7 +207,7 @@ final class PeerPort {
                 if (apart.member() != 0) {
                     // Such a node closes this one's connections without a reason. A node with an empty disk must
                     // still learn that the cluster exists, or it would begin another one.
-                    transport.notifyListeners(listener -> listener.refused(apart.member(), reason));
+                    endpoint.notifyListeners(listener -> listener.refused(apart.member(), reason));
                 }
             }
         }
@@ -219,8 +218,7 @@ final class PeerPort {
          */
         private void validate(ChannelHandlerContext context, PeerHello hello) {
             context.channel().config().setAutoRead(false);
-            transport
-                    .validate(hello)
+            endpoint.validate(hello)
                     .whenComplete((rejection, failure) -> context.executor().execute(() -> {
                         if (failure != null || rejection.isPresent()) {
                             String reason = failure != null ? String.valueOf(failure.getMessage()) : rejection.get();
@@ -230,7 +228,7 @@ final class PeerPort {
                             member = hello.memberId();
                             members.put(context.channel(), member);
                             context.channel().closeFuture().addListener(closed -> members.remove(context.channel()));
-                            context.writeAndFlush(Frame.hello(context.alloc(), Frame.KIND_WELCOME, transport.hello()));
+                            context.writeAndFlush(Frame.hello(context.alloc(), Frame.KIND_WELCOME, endpoint.hello()));
                             context.channel().config().setAutoRead(true);
                         }
                     }));
@@ -243,14 +241,14 @@ final class PeerPort {
                     context.channel().remoteAddress(),
                     rejected == 0 ? "unknown" : Long.toHexString(rejected),
                     reason);
-            long id = transport.rules().isRemoved(rejected) ? Frame.REMOVED : 0;
+            long id = endpoint.rules().isRemoved(rejected) ? Frame.REMOVED : 0;
             context.writeAndFlush(Frame.text(context.alloc(), Frame.KIND_REFUSED, id, reason))
                     .addListener(ChannelFutureListener.CLOSE);
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            transport.rejected(context.channel().remoteAddress(), cause);
+            endpoint.rejected(context.channel().remoteAddress(), cause);
             context.close();
         }
     }

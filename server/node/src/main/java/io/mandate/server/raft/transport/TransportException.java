@@ -4,7 +4,7 @@ package io.mandate.server.raft.transport;
  * A message could not be sent, had no response, or is malformed. Has no stack trace: it is frequent while a peer is
  * down.
  */
-public sealed class TransportException extends RuntimeException permits VersionsApartException {
+public class TransportException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final boolean neverSent;

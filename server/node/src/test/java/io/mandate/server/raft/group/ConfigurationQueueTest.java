@@ -33,7 +33,7 @@ class ConfigurationQueueTest {
             new SplittableRandom(1),
             0);
 
-    private final ConfigurationQueue changes = new ConfigurationQueue();
+    private final ConfigurationQueue changes = new ConfigurationQueue(() -> {});
 
     ConfigurationQueueTest() {
         core.advanceTo(10 * TIMEOUT_NANOS + 1_000_000_000);

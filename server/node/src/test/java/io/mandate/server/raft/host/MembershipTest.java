@@ -18,9 +18,12 @@ import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
-import io.mandate.server.raft.group.NoLeaderWarning;
+import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
-import io.mandate.server.raft.membership.Membership;
+import io.mandate.server.raft.leader.NoLeaderWarning;
+import io.mandate.server.raft.membership.ChangeCoordinator;
+import io.mandate.server.raft.membership.GroupReconciler;
+import io.mandate.server.raft.membership.PeerDirectory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -164,7 +167,7 @@ class MembershipTest {
 
     @Test
     void aNodeWarnsThatItIsNotAtTheUrlThatWasDecided() {
-        try (LoggedLines logged = LoggedLines.of(Membership.class);
+        try (LoggedLines logged = LoggedLines.of(PeerDirectory.class, ChangeCoordinator.class, GroupReconciler.class);
                 TestCluster cluster = cluster()) {
             String url = cluster.prepare(4);
             change(cluster, 1, MemberRequest.update(2, url));
@@ -182,9 +185,9 @@ class MembershipTest {
             List.of(1L, 2L, 3L).forEach(cluster::stop);
             RaftHost alone = cluster.start(1, false);
             alone.loop().execute(() -> {
-                RaftReplica replica = alone.replicas().get(0);
-                replica.warnIfLeaderless(System.nanoTime());
-                replica.warnIfLeaderless(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
+                RaftGroup group = alone.group(0);
+                group.warnIfLeaderless(System.nanoTime());
+                group.warnIfLeaderless(System.nanoTime() + TimeUnit.SECONDS.toNanos(11));
             });
             assertThat(logged.await("WARN no-leader group=0", 1).get(0)).contains(" connected=1/2 ");
         }

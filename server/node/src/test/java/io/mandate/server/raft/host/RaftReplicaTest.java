@@ -19,9 +19,10 @@ import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
 import io.mandate.server.raft.StateMachineListener;
-import io.mandate.server.raft.group.NoLeaderWarning;
+import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.leader.NoLeaderWarning;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ class RaftReplicaTest {
     void aReplicaWithoutAMajorityWarnsThatThereIsNoLeader() throws Exception {
         try (LoggedLines logged = LoggedLines.of(NoLeaderWarning.class);
                 TestCluster cluster = new TestCluster(directory, 3, 1_000_000)) {
-            RaftReplica alone = cluster.start(1, false).replicas().get(0);
+            RaftGroup alone = cluster.start(1, false).group(0);
             long nowNanos = System.nanoTime();
             alone.warnIfLeaderless(nowNanos + TimeUnit.SECONDS.toNanos(11));
             logged.await("WARN no-leader group=0 for-seconds=", 1);

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class LoopEventsTest {
     private final List<String> seen = new ArrayList<>();
-    private final LoopEvents events = new LoopEvents(seen::add);
+    private final LoopEvents events = new LoopEvents(LoggerFactory.getLogger(LoopEventsTest.class), seen::add);
 
     @Test
     void anEventThatArisesDuringAnotherWaitsForItsEnd() {

@@ -59,8 +59,9 @@ class PeerTransportTest {
         PeerHello hello = hello(PeerVersions.SUPPORTED, CLUSTER, 7);
         PeerTransport closed = transports.create(hello, new OneCluster(CLUSTER));
         transports.close(closed);
-        try (LoggedLines logged = LoggedLines.of(PeerTransport.class)) {
-            closed.rejected("a peer", catchThrowable(() -> closed.validate(hello)));
+        try (LoggedLines logged = LoggedLines.of(PeerEndpoint.class)) {
+            closed.endpoint()
+                    .rejected("a peer", catchThrowable(() -> closed.endpoint().validate(hello)));
             assertThat(logged.all()).isEmpty();
         }
     }
@@ -292,7 +293,7 @@ class PeerTransportTest {
     @Test
     void aResetConnectionIsLoggedAsALossAndNotAsARefusedMessage() throws Exception {
         int port = FreePorts.one();
-        try (LoggedLines logged = LoggedLines.of(PeerTransport.class);
+        try (LoggedLines logged = LoggedLines.of(PeerEndpoint.class);
                 ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             PeerTransport transport = transport(CLUSTER, port, other.getLocalPort());
             Socket member = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -342,11 +343,11 @@ class PeerTransportTest {
 
     @Test
     void errorsOfTheDecoderAndTlsAreLoggedAsRefusedMessages() throws Exception {
-        try (LoggedLines logged = LoggedLines.of(PeerTransport.class)) {
+        try (LoggedLines logged = LoggedLines.of(PeerEndpoint.class)) {
             PeerTransport transport = transport(CLUSTER, FreePorts.one());
-            transport.rejected("a", new DecoderException(new TransportException("a frame too large")));
-            transport.rejected("b", new DecoderException(new SSLHandshakeException("no certificate")));
-            transport.rejected("c", new SSLException("not an SSL record"));
+            transport.endpoint().rejected("a", new DecoderException(new TransportException("a frame too large")));
+            transport.endpoint().rejected("b", new DecoderException(new SSLHandshakeException("no certificate")));
+            transport.endpoint().rejected("c", new SSLException("not an SSL record"));
             assertThat(logged.all())
                     .containsExactly(
                             "WARN peer-message-refused from=a reason=\"a frame too large\" suppressed=0",
@@ -400,7 +401,7 @@ class PeerTransportTest {
                 .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .toList();
 
-        client.eventLoop().execute(() -> client.changeMembers(Map.of((long) ports.get(1), addresses)));
+        client.endpoint().eventLoop().execute(() -> client.changeMembers(Map.of((long) ports.get(1), addresses)));
 
         assertThat(events.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).startsWith("refused");
         assertThat(events.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo("connected");
@@ -416,7 +417,7 @@ class PeerTransportTest {
         BlockingQueue<String> ofSilent = events(connectedTo(ports.get(1)));
         CompletableFuture<Void> resumed = new CompletableFuture<>();
 
-        silent.eventLoop().execute(resumed::join);
+        silent.endpoint().eventLoop().execute(resumed::join);
         try {
             assertThat(ofSilent.poll(1, TimeUnit.MINUTES)).isEqualTo("lost");
         } finally {

@@ -59,7 +59,7 @@ final class NodeProcess {
                 environment.settings,
                 "http",
                 null);
-        this.driver = new RaftDriver(
+        this.driver = RaftDriver.create(
                 options,
                 PeerVersions.SUPPORTED,
                 loop,

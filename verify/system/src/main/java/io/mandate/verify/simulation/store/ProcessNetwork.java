@@ -77,13 +77,12 @@ final class ProcessNetwork implements PeerNetwork {
         Machine remote = environment.machine(member);
         NodeProcess other = remote == null ? null : remote.process();
         boolean cut = environment.isCut(machine.id(), member) || environment.isCut(member, machine.id());
-        if (other != null && !cut && other.driver().hasRemoved(machine.id())) {
+        if (other != null && !cut && other.driver().peers().isRemoved(machine.id())) {
             machine.retire();
             return;
         }
-        boolean admitted =
-                other != null && !cut && other.driver().introduced(machine.id(), Machine.peerUrl(machine.id()));
-        if (admitted) {
+        if (other != null && !cut && other.driver().peers().mayConnect(machine.id())) {
+            other.driver().peers().isAt(machine.id(), Machine.peerUrl(machine.id()));
             link.other = other;
             process.driver().execute(() -> process.driver().connected(member));
             return;

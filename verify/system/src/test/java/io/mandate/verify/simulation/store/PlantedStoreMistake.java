@@ -8,7 +8,7 @@ import net.bytebuddy.asm.Advice;
 /** Mistakes of what surrounds the consensus core, each with the invariant that it breaks. */
 enum PlantedStoreMistake {
     VOTE_FORGOTTEN_BY_A_RESTART("server.log.SegmentLog", "note", Empty.class, "Election Safety"),
-    APPLIED_TWICE_AFTER_A_RESTART("server.raft.group.RaftReplica", "restore", OneLess.class, "State Machine Safety"),
+    APPLIED_TWICE_AFTER_A_RESTART("server.raft.group.Applier", "restore", OneLess.class, "State Machine Safety"),
     HEARTBEATS_TAKEN_FOR_ANOTHER_GROUPS(
             "server.raft.codec.MessageCodec", "write", HeartbeatOfGroupZero.class, "No Failure"),
     READ_BEFORE_ALL_IS_APPLIED("server.raft.group.ReadBarriers", "applied", Latest.class, "S1"),

@@ -1,9 +1,9 @@
-package io.mandate.server.raft.transport;
+package io.mandate.server.meter;
 
 import java.util.OptionalLong;
 
 /** Limits the rate of log lines that other nodes can cause, which must not fill a disk. Thread-safe. */
-final class LineBudget {
+public final class LineBudget {
     /** Enough to diagnose invalid messages from every member. */
     static final int LINES_MAX = 10;
 
@@ -15,7 +15,7 @@ final class LineBudget {
     private boolean started;
 
     /** Takes one line; if it may be logged, returns the number of lines suppressed since the last one. */
-    synchronized OptionalLong take(long nowNanos) {
+    public synchronized OptionalLong take(long nowNanos) {
         if (!started || nowNanos - periodEndNanos >= 0) {
             started = true;
             periodEndNanos = nowNanos + PERIOD_NANOS;

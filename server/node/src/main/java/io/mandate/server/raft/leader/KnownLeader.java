@@ -1,4 +1,6 @@
-package io.mandate.server.raft.group;
+package io.mandate.server.raft.leader;
+
+import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 
 import io.mandate.server.raft.ReplicationException;
 import java.util.List;
@@ -10,47 +12,47 @@ import java.util.function.LongPredicate;
 /**
  * The leader of a group, as far as this node knows. Written on the node's loop, read by any thread.
  *
- * <p>This is knowledge, not proof: a deposed leader learns it late. {@link ReadBarriers} prove leadership.
+ * <p>This is knowledge, not proof: a deposed leader learns it late. Only a read barrier proves leadership.
  */
-final class KnownLeader {
+public final class KnownLeader {
     private record Waiter(LongPredicate wanted, CompletableFuture<Void> done) {}
 
     private final long self;
     private final List<Waiter> waiters = new CopyOnWriteArrayList<>();
     private volatile long term;
-    private volatile long leader;
+    private volatile long leader = NO_LEADER;
     private final AtomicLong changes = new AtomicLong();
 
-    KnownLeader(long self) {
+    public KnownLeader(long self) {
         this.self = self;
     }
 
-    /** The leader's id, this node's or another; 0 if none is known. */
-    long leader() {
+    /** The leader's id, this node's or another; {@code NO_LEADER} if none is known. */
+    public long leader() {
         return leader;
     }
 
-    /** The leader's id if it is another node; 0 otherwise. */
-    long leaderElsewhere() {
+    /** The leader's id if it is another node; {@code NO_LEADER} otherwise. */
+    public long leaderElsewhere() {
         long known = leader;
-        return known == self ? 0 : known;
+        return known == self ? NO_LEADER : known;
     }
 
-    boolean isSelf() {
+    public boolean isSelf() {
         return leader == self;
     }
 
     /** The latest Raft term seen; never decreases. */
-    long term() {
+    public long term() {
         return term;
     }
 
-    long changes() {
+    public long changes() {
         return changes.get();
     }
 
     /** Completes when a leader that is wanted is known; at once if it is already. */
-    CompletableFuture<Void> await(LongPredicate wanted) {
+    public CompletableFuture<Void> await(LongPredicate wanted) {
         Waiter waiter = new Waiter(wanted, new CompletableFuture<>());
         waiters.add(waiter);
         waiter.done.whenComplete((done, failure) -> waiters.remove(waiter));
@@ -59,23 +61,23 @@ final class KnownLeader {
     }
 
     private static void notify(Waiter waiter, long known) {
-        if (known != 0 && waiter.wanted.test(known)) {
+        if (known != NO_LEADER && waiter.wanted.test(known)) {
             waiter.done.complete(null);
         }
     }
 
     /** Fails those who {@link #await} a leader. */
-    void stop() {
+    public void stop() {
         waiters.forEach(waiter -> waiter.done.completeExceptionally(ReplicationException.stopping()));
     }
 
     /** Returns whether there is another leader, or none any more. */
-    boolean update(long newTerm, long newLeader) {
-        boolean changed = newLeader != leader || (newLeader != 0 && newTerm != term);
+    public boolean update(long newTerm, long newLeader) {
+        boolean changed = newLeader != leader || (newLeader != NO_LEADER && newTerm != term);
         term = newTerm;
         if (changed) {
             leader = newLeader;
-            if (newLeader != 0) {
+            if (newLeader != NO_LEADER) {
                 changes.incrementAndGet();
                 waiters.forEach(waiter -> notify(waiter, newLeader));
             }

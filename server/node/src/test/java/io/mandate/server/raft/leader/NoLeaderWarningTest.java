@@ -1,4 +1,4 @@
-package io.mandate.server.raft.group;
+package io.mandate.server.raft.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.mandate.server.raft.transport;
+package io.mandate.server.meter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,6 @@
-package io.mandate.server.raft.group;
+package io.mandate.server.raft.leader;
+
+import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -33,7 +35,7 @@ public final class NoLeaderWarning {
      * @param members the number of members that vote, including this one
      * @param connected the number of those that are connected now, including this one
      */
-    NoLeaderWarning(
+    public NoLeaderWarning(
             int group, KnownLeader leadership, IntSupplier members, IntSupplier connected, long electionTimeoutMillis) {
         this.group = group;
         this.leadership = leadership;
@@ -44,9 +46,9 @@ public final class NoLeaderWarning {
     }
 
     /** Must be called periodically, from the start on. */
-    synchronized void tick(long nowNanos) {
+    public synchronized void tick(long nowNanos) {
         long leader = leadership.leader();
-        if (leader != 0) {
+        if (leader != NO_LEADER) {
             if (warned) {
                 LOG.info(
                         "leader-again group={} leader={} after-seconds={}",

@@ -1,4 +1,6 @@
-package io.mandate.server.raft.group;
+package io.mandate.server.raft.leader;
+
+import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.transport.PeerNetwork;
@@ -34,7 +36,7 @@ public final class LeaderCalls {
     /** When each member was last heard as the leader; {@link #expire} removes what is too old. */
     private final Map<Long, Long> heardNanos = new HashMap<>();
 
-    LeaderCalls(PeerNetwork network, int group, KnownLeader known, RaftSettings settings) {
+    public LeaderCalls(PeerNetwork network, int group, KnownLeader known, RaftSettings settings) {
         this.network = network;
         this.group = group;
         this.known = known;
@@ -57,14 +59,14 @@ public final class LeaderCalls {
     }
 
     /** A message of the member that leads has arrived. */
-    void heard(long leader, long nowNanos) {
+    public void heard(long leader, long nowNanos) {
         heardNanos.put(leader, nowNanos);
     }
 
     /** Fails the calls that a former leader has not answered in time. */
-    void expire(long nowNanos) {
+    public void expire(long nowNanos) {
         long leader = known.leader();
-        if (leader == 0 || inFlight.isEmpty()) {
+        if (leader == NO_LEADER || inFlight.isEmpty()) {
             return;
         }
         heardNanos.values().removeIf(heard -> nowNanos - heard >= electionTimeoutNanos);

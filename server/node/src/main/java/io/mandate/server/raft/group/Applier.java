@@ -1,0 +1,174 @@
+package io.mandate.server.raft.group;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.raft.Configuration;
+import io.mandate.raft.Entry;
+import io.mandate.raft.Position;
+import io.mandate.raft.RaftCore;
+import io.mandate.raft.Snapshot;
+import io.mandate.raft.TermStart;
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.proposal.Proposal;
+import io.mandate.server.raft.proposal.ProposalQueue;
+import io.mandate.server.raft.proposal.RequestBatch;
+import io.mandate.server.raft.snapshot.GroupSnapshots;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies a group's committed entries to its keyspace, in their order, and completes this node's proposals among them.
+ * Runs on the node's loop, except for {@link #restore}, which precedes that; any thread may read the two indexes and
+ * the configuration.
+ */
+final class Applier {
+    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+
+    /** The commands applied in one turn: a few milliseconds, so that heartbeats are answered in between. */
+    private static final int COMMANDS_PER_TURN = 4_096;
+
+    private record Completion(List<Proposal> proposals, List<Outcome> outcomes) {}
+
+    private final GroupContext context;
+    private final KeyspaceMachine machine;
+    private final GroupLog log;
+    private final GroupSnapshots snapshots;
+    private final ProposalQueue queue;
+    private final LeaderAnnouncer announcer;
+
+    /** Applied, and answered when the listeners have been told. */
+    private final List<Completion> completions = new ArrayList<>();
+
+    private volatile Configuration appliedConfiguration = Configuration.EMPTY;
+    private volatile long appliedIndex;
+    private volatile long committedIndex;
+    private long appliedTerm;
+
+    Applier(
+            GroupContext context,
+            KeyspaceMachine machine,
+            GroupLog log,
+            GroupSnapshots snapshots,
+            ProposalQueue queue,
+            LeaderAnnouncer announcer) {
+        this.context = context;
+        this.machine = machine;
+        this.log = log;
+        this.snapshots = snapshots;
+        this.queue = queue;
+        this.announcer = announcer;
+    }
+
+    long appliedIndex() {
+        return appliedIndex;
+    }
+
+    long committedIndex() {
+        return committedIndex;
+    }
+
+    /** The members of the group as of the last applied entry. */
+    Configuration appliedConfiguration() {
+        return appliedConfiguration;
+    }
+
+    /** Begins after the snapshot that the keyspace has at the start. */
+    void restore(Snapshot snapshot) {
+        appliedConfiguration = snapshot.configuration();
+        applied(snapshot.last());
+        committedIndex = snapshot.last().index();
+    }
+
+    /** Replaces the keyspace by a leader's snapshot, after which the log on the disk begins now. */
+    void install(Snapshot snapshot) {
+        Keyspace content = snapshots.installed(snapshot);
+        queue.restored(snapshot.last().index());
+        machine.install(content);
+        applied(snapshot.last());
+        appliedConfiguration = snapshot.configuration();
+        LOG.info(
+                "snapshot-installed group={} last={} revision={}",
+                context.group(),
+                snapshot.last(),
+                content.revision());
+    }
+
+    void committed(long index) {
+        committedIndex = index;
+    }
+
+    /** Applies what is committed and on this node's disk, or as much of it as fits into a turn. */
+    void apply(RaftCore core) {
+        long last = Math.min(committedIndex, core.durableIndex());
+        if (appliedIndex >= last) {
+            return;
+        }
+        int commands = 0;
+        long bytes = 0;
+        while (appliedIndex < last && commands < COMMANDS_PER_TURN) {
+            for (Entry entry : log.committed(core, appliedIndex + 1)) {
+                Position position = new Position(entry.index(), entry.term());
+                if (entry.content() instanceof RequestBatch batch) {
+                    commands += applyRequests(position, batch);
+                    bytes += batch.bytes();
+                } else {
+                    applyRaftsOwn(position, entry, core);
+                }
+                applied(position);
+            }
+        }
+        machine.publish();
+        complete();
+        if (snapshots.isDueAfter(commands, bytes)) {
+            Position applied = new Position(appliedIndex, appliedTerm);
+            snapshots.save(core, new Snapshot(applied, core.configurationAt(appliedIndex)), machine.capture());
+        }
+        if (appliedIndex < last) {
+            context.loop().wake();
+        }
+    }
+
+    /** Returns the number of the batch's requests. */
+    private int applyRequests(Position position, RequestBatch batch) {
+        List<Outcome> outcomes = machine.apply(position.index(), position.term(), batch.requests(context.versions()));
+        List<Proposal> own = queue.applied(position);
+        batch.completed();
+        if (!own.isEmpty()) {
+            completions.add(new Completion(own, outcomes));
+        }
+        return outcomes.size();
+    }
+
+    /** Applies an entry that Raft has made itself: a configuration, or the start of a term. */
+    private void applyRaftsOwn(Position position, Entry entry, RaftCore core) {
+        queue.applied(position);
+        if (entry.content() instanceof Configuration configuration) {
+            appliedConfiguration = configuration;
+        } else if (entry.content() instanceof TermStart) {
+            announcer.termStarted(core, entry.term());
+        }
+    }
+
+    private void applied(Position position) {
+        appliedTerm = position.term();
+        appliedIndex = position.index();
+    }
+
+    private void complete() {
+        for (Completion completion : completions) {
+            for (int i = 0; i < completion.proposals().size(); i++) {
+                completion.proposals().get(i).complete(completion.outcomes().get(i));
+            }
+        }
+        completions.clear();
+    }
+
+    /** Fails the proposals that were applied but not answered, because a failure came between. */
+    void stop() {
+        for (Completion interrupted : completions) {
+            interrupted.proposals().forEach(proposal -> proposal.fail(ReplicationException.stopping()));
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.mandate.server.raft.group;
+
+import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.transport.PeerNetwork;
+import io.mandate.server.raft.transport.PeerVersions;
+import java.util.concurrent.Executor;
+
+/**
+ * What every part of a group is given: the group's number, and what all groups of the node share. Thread-safe.
+ *
+ * @param versions those of the peer protocol that this node speaks
+ * @param background reads and writes snapshots and old entries, one task at a time
+ */
+public record GroupContext(
+        int group,
+        ReplicaOptions options,
+        PeerVersions versions,
+        PeerNetwork network,
+        LoopTasks loop,
+        Executor background) {
+
+    /** The member id of this node. */
+    long self() {
+        return options.memberId();
+    }
+
+    RaftSettings settings() {
+        return options.settings();
+    }
+}

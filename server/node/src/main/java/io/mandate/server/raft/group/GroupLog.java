@@ -1,0 +1,130 @@
+package io.mandate.server.raft.group;
+
+import io.mandate.raft.Ballot;
+import io.mandate.raft.Entry;
+import io.mandate.raft.Position;
+import io.mandate.raft.RaftCore;
+import io.mandate.raft.Ready;
+import io.mandate.server.log.DamagedLogException;
+import io.mandate.server.log.LogBatch;
+import io.mandate.server.log.SegmentLog;
+import io.mandate.server.raft.codec.EntryCodec;
+import io.mandate.server.raft.codec.LogEntries;
+import io.mandate.server.raft.snapshot.GroupSnapshots;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One group's part of the node's log: it turns what the core wants to be durable into changes of the log, and reads the
+ * entries that the core no longer has in memory. Runs on the node's loop, except for {@link #open}, which precedes
+ * that, and for the reads of {@link #readFor}.
+ */
+final class GroupLog {
+    /** Entries read at once for a member that is far behind. */
+    private static final int READ_ENTRIES_MAX = 1_000;
+
+    private final GroupContext context;
+    private final int group;
+    private final GroupSnapshots snapshots;
+
+    /** Null until the group starts. */
+    private volatile @Nullable SegmentLog log;
+
+    /** The last entry that was added to a batch, whether that is on the disk yet or not. */
+    private long writtenIndex;
+
+    GroupLog(GroupContext context, GroupSnapshots snapshots) {
+        this.context = context;
+        this.group = context.group();
+        this.snapshots = snapshots;
+    }
+
+    /**
+     * Makes the log go on after the latest snapshot, and returns the entries that follow it.
+     *
+     * @param last the last entry of that snapshot
+     * @throws DamagedLogException if the log begins later
+     */
+    Iterable<Entry> open(SegmentLog opened, Position last) {
+        if (!LogEntries.continues(
+                opened, group, last, context.versions(), context.options().dataDirectory())) {
+            opened.write(new LogBatch().reset(group, last.index() + 1));
+        }
+        writtenIndex = opened.lastIndex(group);
+        log = opened;
+        return () -> new LogEntries(opened, group, last.index() + 1, context.versions());
+    }
+
+    private SegmentLog log() {
+        return Objects.requireNonNull(log, "the log is not open");
+    }
+
+    /** The term and the vote that are on the disk. */
+    Ballot ballot() {
+        return EntryCodec.readBallot(log().note(group));
+    }
+
+    /** Adds to a batch what {@code ready} wants on the disk. */
+    void addTo(LogBatch batch, Ready ready) {
+        ready.restored().ifPresent(snapshot -> {
+            snapshots.install(snapshot);
+            writtenIndex = snapshot.last().index();
+            batch.reset(group, writtenIndex + 1);
+        });
+        ready.ballot().ifPresent(ballot -> batch.note(group, EntryCodec.writeBallot(ballot)));
+        snapshots.shorten(batch);
+        if (!ready.entries().isEmpty()) {
+            long firstIndex = ready.entries().get(0).index();
+            if (firstIndex <= writtenIndex) {
+                batch.truncateSuffix(group, firstIndex - 1);
+            }
+            batch.append(
+                    group,
+                    firstIndex,
+                    ready.entries().stream().map(EntryCodec::write).toList());
+            writtenIndex = firstIndex + ready.entries().size() - 1;
+        }
+    }
+
+    /** Reads entries in the background, for a member that is far behind. A damaged entry ends the node, on the loop. */
+    void readFor(RaftCore core, Ready.LogRead read) {
+        context.background().execute(() -> {
+            try {
+                List<Entry> entries = read(read);
+                context.loop().execute(() -> core.read(read, entries));
+            } catch (RuntimeException failed) {
+                context.loop().execute(() -> {
+                    throw failed;
+                });
+            }
+        });
+    }
+
+    private List<Entry> read(Ready.LogRead read) {
+        List<Entry> entries = new ArrayList<>();
+        int bytes = 0;
+        for (long index = read.firstIndex(); bytes < read.bytesMax() && entries.size() < READ_ENTRIES_MAX; index++) {
+            Optional<byte[]> entry = log().read(group, index);
+            if (entry.isEmpty()) {
+                break;
+            }
+            bytes += entry.get().length;
+            entries.add(EntryCodec.read(index, entry.get(), context.versions()));
+        }
+        return entries;
+    }
+
+    /** The committed entries from {@code index} on that the core has in memory, or else that one from the disk. */
+    List<Entry> committed(RaftCore core, long index) {
+        List<Entry> inMemory = core.committed(index);
+        if (!inMemory.isEmpty()) {
+            return inMemory;
+        }
+        byte[] entry = log().read(group, index)
+                .orElseThrow(() -> new AssertionError("group " + group + " lacks the committed entry " + index));
+        return List.of(EntryCodec.read(index, entry, context.versions()));
+    }
+}

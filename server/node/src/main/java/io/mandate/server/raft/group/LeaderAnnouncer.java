@@ -1,0 +1,65 @@
+package io.mandate.server.raft.group;
+
+import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
+
+import io.mandate.raft.RaftCore;
+import io.mandate.server.raft.StateMachineListener;
+import io.mandate.server.raft.leader.KnownLeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes known who leads a group: to all threads in {@link KnownLeader}, to the operator in the log, and to the
+ * listeners of the keyspace if it is this node. Runs on the node's loop.
+ */
+final class LeaderAnnouncer {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderAnnouncer.class);
+
+    /** Nobody leads in this term: the first election is for term 1. */
+    private static final long NO_TERM = 0;
+
+    private final int group;
+    private final long self;
+    private final KnownLeader leader;
+    private final KeyspaceMachine machine;
+
+    /** The term in which the listeners know this node as the leader. */
+    private long announcedTerm = NO_TERM;
+
+    LeaderAnnouncer(GroupContext context, KnownLeader leader, KeyspaceMachine machine) {
+        this.group = context.group();
+        this.self = context.self();
+        this.leader = leader;
+        this.machine = machine;
+    }
+
+    /** Takes over the core's term and leader, which may have changed. */
+    void follow(RaftCore core) {
+        if (announcedTerm != NO_TERM && (core.leader() != self || core.term() != announcedTerm)) {
+            LOG.info("not-leading group={} term={}", group, announcedTerm);
+            announcedTerm = NO_TERM;
+            machine.publish();
+            machine.listeners().forEach(StateMachineListener::leadershipLost);
+        }
+        if (leader.update(core.term(), core.leader())) {
+            LOG.info(
+                    "leader group={} member={} term={}",
+                    group,
+                    core.leader() == NO_LEADER ? "none" : Long.toHexString(core.leader()),
+                    core.term());
+        }
+    }
+
+    /**
+     * The first entry of a term is applied, and so is everything that was committed before. If this node leads in that
+     * term, its listeners may now act as the leader's.
+     */
+    void termStarted(RaftCore core, long term) {
+        if (leader.isSelf() && term == core.term()) {
+            LOG.info("leading group={} term={}", group, term);
+            announcedTerm = term;
+            machine.publish();
+            machine.listeners().forEach(listener -> listener.leadershipGained(term));
+        }
+    }
+}

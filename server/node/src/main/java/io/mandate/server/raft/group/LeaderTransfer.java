@@ -1,0 +1,43 @@
+package io.mandate.server.raft.group;
+
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.ReplicationException.Kind;
+import io.mandate.server.raft.leader.KnownLeader;
+import io.mandate.server.raft.loop.LoopTasks;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** Hands the leadership of a group over to another member (Raft thesis §3.10). Thread-safe. */
+public final class LeaderTransfer {
+    private final LoopTasks loop;
+    private final long timeoutNanos;
+    private final GroupCore core;
+    private final KnownLeader leader;
+
+    LeaderTransfer(GroupContext context, GroupCore core, KnownLeader leader) {
+        this.loop = context.loop();
+        this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(context.settings().requestTimeoutMillis());
+        this.core = core;
+        this.leader = leader;
+    }
+
+    /** Completes when the member is known to lead; fails with BAD_TRANSFEREE or TIMED_OUT otherwise. */
+    public CompletableFuture<Void> to(long member) {
+        return loop.submit(() -> core.get().transferLeadership(member))
+                .thenCompose(begun -> begun
+                        ? awaitLeader(member)
+                        : CompletableFuture.failedFuture(new ReplicationException(
+                                Kind.BAD_TRANSFEREE, "member " + Long.toHexString(member) + " cannot lead")));
+    }
+
+    private CompletableFuture<Void> awaitLeader(long member) {
+        CompletableFuture<Void> leads = leader.await(known -> known == member);
+        Future<?> timeout = loop.schedule(
+                () -> leads.completeExceptionally(new ReplicationException(
+                        Kind.TIMED_OUT, "member " + Long.toHexString(member) + " has not become the leader in time")),
+                timeoutNanos);
+        leads.whenComplete((led, failure) -> timeout.cancel(false));
+        return leads;
+    }
+}

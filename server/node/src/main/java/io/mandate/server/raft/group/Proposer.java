@@ -1,0 +1,109 @@
+package io.mandate.server.raft.group;
+
+import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
+
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.raft.Admission;
+import io.mandate.raft.RaftCore;
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.ReplicationException.Kind;
+import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.leader.KnownLeader;
+import io.mandate.server.raft.leader.LeaderCalls;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.proposal.OutcomesCodec;
+import io.mandate.server.raft.proposal.Proposal;
+import io.mandate.server.raft.proposal.ProposalQueue;
+import io.mandate.server.raft.proposal.RequestBatch;
+import io.mandate.server.raft.transport.PeerNetwork;
+import io.mandate.server.raft.transport.PeerVersions;
+import io.mandate.server.raft.transport.TransportException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the requests that wait in a group's queue to its leader: into the core if this node leads, and in a call to the
+ * leader otherwise. On the leader it also answers those calls. Runs on the node's loop.
+ */
+final class Proposer {
+    private final PeerVersions versions;
+    private final PeerNetwork network;
+    private final LoopTasks loop;
+    private final ProposalQueue queue;
+    private final KnownLeader leader;
+    private final LeaderCalls leaderCalls;
+
+    Proposer(GroupContext context, ProposalQueue queue, KnownLeader leader, LeaderCalls leaderCalls) {
+        this.versions = context.versions();
+        this.network = context.network();
+        this.loop = context.loop();
+        this.queue = queue;
+        this.leader = leader;
+        this.leaderCalls = leaderCalls;
+    }
+
+    /** Proposes or forwards what waits, in batches. Without a leader that can be reached, it goes on waiting. */
+    void propose(RaftCore core) {
+        int version = network.commonVersion();
+        long elsewhere = leader.leaderElsewhere();
+        if (leader.isSelf()) {
+            for (var batch = queue.next(version); batch.isPresent(); batch = queue.next(version)) {
+                if (core.propose(batch.get()) != Admission.ACCEPTED) {
+                    queue.putBack(batch.get());
+                    return;
+                }
+                queue.appended(core.last(), batch.get());
+            }
+        } else if (elsewhere != NO_LEADER && network.isConnected(elsewhere)) {
+            for (var batch = queue.next(version); batch.isPresent(); batch = queue.next(version)) {
+                forward(elsewhere, batch.get());
+            }
+        }
+    }
+
+    private void forward(long elsewhere, RequestBatch batch) {
+        ByteBuffer encoded = batch.encoded();
+        byte[] request = new byte[encoded.remaining()];
+        encoded.get(request);
+        leaderCalls
+                .call(elsewhere, PeerMessages.FORWARDED_REQUESTS, request)
+                .whenComplete((response, failure) -> loop.execute(() -> forwarded(batch, response, failure)));
+    }
+
+    private void forwarded(RequestBatch batch, byte @Nullable [] response, @Nullable Throwable failure) {
+        boolean neverSent = failure instanceof TransportException sending && sending.isNeverSent();
+        if (neverSent || (response != null && response.length > 0 && response[0] == OutcomesCodec.NOT_LEADER)) {
+            queue.putBack(batch);
+        } else if (response == null || response.length == 0) {
+            String reason = failure == null ? "the leader's response is empty" : String.valueOf(failure.getMessage());
+            ProposalQueue.fail(batch, new ReplicationException(Kind.LEADER_CHANGED, "forwarding failed: " + reason));
+        } else {
+            OutcomesCodec.read(ByteBuffer.wrap(response, 1, response.length - 1), batch.proposals());
+        }
+    }
+
+    /** Answers requests that another node forwards: with all outcomes at once, when the last one is complete. */
+    CompletableFuture<byte[]> proposeForwarded(byte[] request) {
+        if (!leader.isSelf()) {
+            return CompletableFuture.completedFuture(OutcomesCodec.notLeader());
+        }
+        List<Proposal> proposals = RequestBatch.decode(ByteBuffer.wrap(request), versions, queue::proposal);
+        proposals.forEach(queue::add);
+        loop.wake();
+        CompletableFuture<byte[]> response = new CompletableFuture<>();
+        AtomicInteger open = new AtomicInteger(proposals.size());
+        BiConsumer<Outcome, Throwable> completed = (outcome, failure) -> {
+            if (open.decrementAndGet() == 0) {
+                response.complete(OutcomesCodec.write(proposals));
+            }
+        };
+        for (Proposal proposal : proposals) {
+            proposal.outcome.whenComplete(completed);
+        }
+        return response;
+    }
+}

@@ -1,0 +1,265 @@
+package io.mandate.server.raft.group;
+
+import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
+
+import io.mandate.keyspace.api.KeyspaceLimits;
+import io.mandate.raft.Configuration;
+import io.mandate.raft.Entry;
+import io.mandate.raft.Message;
+import io.mandate.raft.RaftCore;
+import io.mandate.raft.RaftOptions;
+import io.mandate.raft.Ready;
+import io.mandate.raft.Snapshot;
+import io.mandate.server.log.DamagedLogException;
+import io.mandate.server.log.LogBatch;
+import io.mandate.server.log.SegmentLog;
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.leader.KnownLeader;
+import io.mandate.server.raft.leader.LeaderCalls;
+import io.mandate.server.raft.leader.NoLeaderWarning;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.proposal.ProposalQueue;
+import io.mandate.server.raft.proposal.UnreadableBatchException;
+import io.mandate.server.raft.snapshot.GroupSnapshots;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * One Raft group on this node: it makes the group's parts, and leads them through each turn of the loop. The driver
+ * calls {@link #begin}, and then, as long as {@link #next} has something to do:
+ *
+ * <ol>
+ *   <li>{@link #addTo}, for what must be written;
+ *   <li>{@link #persisted}, when that is on the disk, which on a slow disk is in a later turn;
+ *   <li>{@link #proceed}, for what need not wait for the disk.
+ * </ol>
+ *
+ * <p>A write enters by the {@link RaftReplica}, goes through the {@link Proposer} into the core and through the
+ * {@link GroupLog} to the disk, and is answered by the {@link Applier}.
+ *
+ * <p>Runs on the node's loop, except for {@link #handleCalls} and {@link #start}, which precede that. Any thread may
+ * ask for the number and the parts; each part says on which thread it runs.
+ */
+public final class RaftGroup {
+    private final GroupContext context;
+    private final KeyspaceMachine machine = new KeyspaceMachine(KeyspaceLimits.DEFAULT);
+    private final GroupCore core;
+    private final KnownLeader leader;
+    private final LeaderCalls leaderCalls;
+    private final NoLeaderWarning noLeaderWarning;
+    private final LeaderAnnouncer announcer;
+    private final LeaderTransfer transfer;
+    private final ProposalQueue queue;
+    private final Proposer proposer;
+    private final ReadBarriers reads;
+    private final ConfigurationQueue configurations;
+    private final GroupSnapshots snapshots;
+    private final GroupLog log;
+    private final Applier applier;
+    private final RaftReplica replica;
+
+    /** Creates the parts of a group; {@link #start} restores them. */
+    public RaftGroup(GroupContext context) {
+        int number = context.group();
+        RaftSettings settings = context.settings();
+        LoopTasks loop = context.loop();
+        this.context = context;
+        this.core = new GroupCore(context);
+        this.leader = new KnownLeader(context.self());
+        this.leaderCalls = new LeaderCalls(context.network(), number, leader, settings);
+        this.noLeaderWarning = new NoLeaderWarning(
+                number, leader, core::voters, core::connectedVoters, settings.electionTimeoutMillis());
+        this.announcer = new LeaderAnnouncer(context, leader, machine);
+        this.transfer = new LeaderTransfer(context, core, leader);
+        this.queue = new ProposalQueue(settings, loop::nanoTime);
+        this.proposer = new Proposer(context, queue, leader, leaderCalls);
+        this.reads = new ReadBarriers(settings.requestTimeoutMillis(), loop::nanoTime);
+        this.configurations = new ConfigurationQueue(loop::wake);
+        this.snapshots = new GroupSnapshots(number, context.options(), context.network(), loop, context.background());
+        this.log = new GroupLog(context, snapshots);
+        this.applier = new Applier(context, machine, log, snapshots, queue, announcer);
+        this.replica =
+                new RaftReplica(context, machine, leader, leaderCalls, transfer, queue, reads, applier, snapshots);
+    }
+
+    /** The group's number, from 0. */
+    public int number() {
+        return context.group();
+    }
+
+    public RaftReplica replica() {
+        return replica;
+    }
+
+    public GroupCore core() {
+        return core;
+    }
+
+    public LeaderCalls leaderCalls() {
+        return leaderCalls;
+    }
+
+    public LeaderTransfer transfer() {
+        return transfer;
+    }
+
+    public ConfigurationQueue configurations() {
+        return configurations;
+    }
+
+    /** Registers what other nodes ask this group. */
+    public void handleCalls() {
+        snapshots.handleCalls();
+        context.network().handle(number(), PeerMessages.FORWARDED_REQUESTS, proposer::proposeForwarded);
+    }
+
+    /**
+     * Restores the group from the disk.
+     *
+     * @param initial the members with which the group began, or none if this member must be added to it
+     * @param random spreads elections
+     * @throws IdentityException if a newer release has written the log
+     * @throws DamagedLogException if the snapshot before the log is missing or damaged
+     */
+    public void start(SegmentLog opened, Configuration initial, RandomGenerator random) {
+        try {
+            RaftCore restored = restore(opened, initial, random);
+            leader.update(restored.term(), NO_LEADER);
+            core.start(restored);
+        } catch (UnreadableBatchException newer) {
+            throw new IdentityException(
+                    "the log in " + context.options().dataDirectory() + " cannot be read: " + newer.getMessage());
+        }
+        snapshots.deliverTo(message -> receive(message, context.loop().nanoTime()));
+    }
+
+    private RaftCore restore(SegmentLog opened, Configuration initial, RandomGenerator random) {
+        Snapshot snapshot = snapshots.restore(machine::install).orElse(Snapshot.initial(initial));
+        Iterable<Entry> entries = log.open(opened, snapshot.last());
+        applier.restore(snapshot);
+        RaftOptions options = RaftOptions.of(
+                TimeUnit.MILLISECONDS.toNanos(context.settings().electionTimeoutMillis()),
+                TimeUnit.MILLISECONDS.toNanos(context.settings().heartbeatMillis()),
+                number());
+        return new RaftCore(
+                options,
+                context.self(),
+                log.ballot(),
+                snapshot,
+                entries,
+                random,
+                context.loop().nanoTime());
+    }
+
+    /** A message of another member has arrived. */
+    public void receive(Message message, long nowNanos) {
+        RaftCore raft = core.get();
+        raft.advanceTo(nowNanos);
+        raft.receive(message);
+        if (message.from() == raft.leader()) {
+            leaderCalls.heard(message.from(), nowNanos);
+        }
+    }
+
+    /** There is a new connection to a member. */
+    public void connected(long member) {
+        core.get().connected(member);
+    }
+
+    /** A member's process has died. */
+    public void died(long member) {
+        core.get().died(member);
+    }
+
+    /** Takes up what was asked for since the last turn. */
+    public void begin(long nowNanos) {
+        RaftCore raft = core.get();
+        raft.advanceTo(nowNanos);
+        queue.expire(nowNanos);
+        reads.expire(nowNanos);
+        warnIfLeaderless(nowNanos);
+        announcer.follow(raft);
+        leaderCalls.expire(nowNanos);
+        raft.wantCommits(machine.isAwaited() || queue.hasAppended());
+        proposer.propose(raft);
+        reads.begin(raft, leader.isSelf());
+        configurations.advance(raft, leader.isSelf(), nowNanos);
+    }
+
+    /** Warns if the group has been without a leader for too long at that time. */
+    public void warnIfLeaderless(long nowNanos) {
+        noLeaderWarning.tick(nowNanos);
+    }
+
+    /** What the core wants to be done now; nothing when the turn is over. */
+    public Optional<Ready> next() {
+        Optional<Ready> ready = core.get().ready();
+        if (ready.isEmpty()) {
+            snapshots.forgetReceived();
+        }
+        return ready;
+    }
+
+    /** Adds what must be written before {@link #persisted}. */
+    public void addTo(LogBatch batch, Ready ready) {
+        log.addTo(batch, ready);
+    }
+
+    /** What {@link #addTo} has added is on the disk. */
+    public void persisted(Ready ready) {
+        RaftCore raft = core.get();
+        if (ready.needsDisk()) {
+            raft.persisted(ready.number());
+        }
+        ready.restored().ifPresent(applier::install);
+        apply(raft);
+    }
+
+    /** Does the rest of what {@code ready} says, which need not wait for the disk. */
+    public void proceed(Ready ready) {
+        RaftCore raft = core.get();
+        applier.committed(ready.committedIndex());
+        announcer.follow(raft);
+        ready.reads().ifPresent(reads::answered);
+        apply(raft);
+        ready.logReads().forEach(read -> log.readFor(raft, read));
+        ready.snapshotRequests().forEach(request -> snapshots.send(raft, request));
+    }
+
+    /** Applies what it can, and serves the reads that have waited for it. */
+    private void apply(RaftCore raft) {
+        applier.apply(raft);
+        reads.applied(applier.appliedIndex());
+    }
+
+    /** When the group needs its next turn, if nothing happens before. */
+    public long dueNanos() {
+        return core.get().dueNanos();
+    }
+
+    /** Whether something waits that can time out. */
+    public boolean hasWaiting() {
+        return queue.pending() > 0 || !reads.isEmpty() || !configurations.isEmpty();
+    }
+
+    /** Whether proposals wait, and there is a leader to decide them. */
+    public boolean expectsOutcomes() {
+        return queue.pending() > 0 && leader.leader() != NO_LEADER;
+    }
+
+    /** Removes superseded history; returns whether there is more. */
+    public boolean trim() {
+        return machine.trim();
+    }
+
+    /** Fails pending requests, and all later ones. */
+    public void stop() {
+        leader.stop();
+        queue.stop();
+        applier.stop();
+        reads.stop();
+    }
+}

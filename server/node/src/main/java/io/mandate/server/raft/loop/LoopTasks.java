@@ -1,0 +1,121 @@
+package io.mandate.server.raft.loop;
+
+import io.mandate.server.raft.NodeLoop;
+import io.mandate.server.raft.ReplicationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * The way onto the node's loop. Each task runs there as one of the {@link LoopEvents}, and a turn follows it. Futures
+ * and listeners are called in the middle of an event, so whatever they can call only adds to a queue, which a later
+ * event takes up.
+ *
+ * <p>Thread-safe, except for {@link #handle}, which is called on the loop.
+ */
+public final class LoopTasks {
+    private final NodeLoop loop;
+    private final Logger log;
+    private final LoopEvents events;
+    private final CompletableFuture<String> failure = new CompletableFuture<>();
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private volatile Runnable turn = () -> {};
+    private volatile Runnable afterFailure = () -> {};
+
+    /**
+     * Creates the tasks of a node.
+     *
+     * @param log the logger by whose name operators know the line {@code node-failed}
+     */
+    public LoopTasks(NodeLoop loop, Logger log) {
+        this.loop = loop;
+        this.log = log;
+        this.events = new LoopEvents(log, this::failed);
+    }
+
+    /**
+     * Says what the loop does by itself. It is called once and before the first task, but after the constructor,
+     * because the parts that take turns are made with this object.
+     *
+     * @param nextTurn runs on the loop after each {@link #wake}
+     * @param failed runs on the loop after an event has thrown
+     */
+    public void attach(Runnable nextTurn, Runnable failed) {
+        turn = nextTurn;
+        afterFailure = failed;
+    }
+
+    /** The time of the loop's monotonic clock. */
+    public long nanoTime() {
+        return loop.nanoTime();
+    }
+
+    /** Makes the loop take a turn, for something that was added to a group. */
+    public void wake() {
+        if (!woken.get() && woken.compareAndSet(false, true)) {
+            try {
+                loop.executeAfterReading(this::takeTurn);
+            } catch (RejectedExecutionException stopping) {
+                // The node fails what is waiting when it stops.
+            }
+        }
+    }
+
+    private void takeTurn() {
+        woken.set(false);
+        turn.run();
+    }
+
+    /** Handles an event without a change of threads, and without a turn after it. Called on the loop. */
+    public void handle(Runnable event) {
+        events.handle(event);
+    }
+
+    /** Runs a task on the loop, and then a turn. After the node has stopped it has no effect. */
+    public void execute(Runnable task) {
+        try {
+            loop.execute(() -> {
+                events.handle(task);
+                wake();
+            });
+        } catch (RejectedExecutionException stopping) {
+            log.debug("task-dropped cause=\"the node is stopping\"");
+        }
+    }
+
+    /** Runs a task on the loop and returns its result; fails with STOPPED if the node has ended, or does by it. */
+    public <T> CompletableFuture<T> submit(Supplier<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            loop.execute(() -> {
+                events.handle(() -> result.complete(task.get()));
+                if (!result.isDone()) {
+                    result.completeExceptionally(ReplicationException.stopping());
+                }
+                wake();
+            });
+        } catch (RejectedExecutionException stopping) {
+            result.completeExceptionally(ReplicationException.stopping());
+        }
+        return result;
+    }
+
+    /** Sets a timer. Its task is no event, so it may only do what is thread-safe, such as {@link #execute}. */
+    public Future<?> schedule(Runnable task, long delayNanos) {
+        return loop.schedule(task, delayNanos);
+    }
+
+    /** Completes with the reason if an event throws; the node is then unusable. */
+    public CompletableFuture<String> failure() {
+        return failure;
+    }
+
+    /** A bug, or a failure of the disk, ends the node. No turn follows that would answer or expire its requests. */
+    private void failed(String reason) {
+        failure.complete(reason);
+        afterFailure.run();
+    }
+}

@@ -1,0 +1,263 @@
+package io.mandate.server.raft.membership;
+
+import io.mandate.server.raft.MemberRequest;
+import io.mandate.server.raft.Members;
+import io.mandate.server.raft.MembershipService;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.ReplicaStatus;
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.ReplicationException.Kind;
+import io.mandate.server.raft.codec.MemberResponse;
+import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.group.RaftGroup;
+import io.mandate.server.raft.identity.ClusterJoin;
+import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.transport.PeerNetwork;
+import io.mandate.server.raft.transport.TransportException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has a change of the cluster's {@link Members} decided. Any node takes the request to the leader of group 0, and
+ * repeats it if the leader changes; the leader checks it by the {@link ChangeRules} and commits it. The
+ * {@link GroupReconciler} then moves the groups.
+ *
+ * <p>Thread-safe. The decision itself is taken on the node's loop.
+ */
+public final class ChangeCoordinator implements MembershipService {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeCoordinator.class);
+
+    /** How long a member may take to show that it runs, before a change of members counts it as down. */
+    private static final long ANSWER_MILLIS_MAX = 1_000;
+
+    /** etcd's: a learner is ready with so much of the leader's log. */
+    private static final double READY_PART = 0.9;
+
+    private final ReplicaOptions options;
+    private final long self;
+    private final PeerNetwork network;
+    private final LoopTasks loop;
+    private final Retries retries;
+    private final List<RaftGroup> groups;
+    private final RaftGroup groupZero;
+    private final LivenessProbe probe;
+    private final GroupReconciler reconciler;
+    private final CompletableFuture<String> removal = new CompletableFuture<>();
+
+    public ChangeCoordinator(
+            ReplicaOptions options,
+            PeerNetwork network,
+            LoopTasks loop,
+            List<RaftGroup> groups,
+            LivenessProbe probe,
+            GroupReconciler reconciler) {
+        this.options = options;
+        this.self = options.memberId();
+        this.network = network;
+        this.loop = loop;
+        this.retries = new Retries(loop, options.settings());
+        this.groups = groups;
+        this.groupZero = groups.get(0);
+        this.probe = probe;
+        this.reconciler = reconciler;
+    }
+
+    @Override
+    public Members members() {
+        return groupZero.replica().members();
+    }
+
+    @Override
+    public String peerScheme() {
+        return options.peerScheme();
+    }
+
+    @Override
+    public CompletableFuture<Members> change(MemberRequest request) {
+        CompletableFuture<Members> done = new CompletableFuture<>();
+        attempt(request, retries.deadlineNanos(), done);
+        return done;
+    }
+
+    private void attempt(MemberRequest request, long deadlineNanos, CompletableFuture<Members> done) {
+        CompletableFuture<Members> attempt =
+                groupZero.replica().leads() ? decide(request, deadlineNanos) : askLeader(request, deadlineNanos);
+        attempt.whenComplete((members, failure) -> {
+            if (failure == null) {
+                done.complete(members);
+                return;
+            }
+            Kind kind = ReplicationException.kindOf(failure);
+            boolean repeatable = kind == Kind.NOT_LEADER || kind == Kind.NO_LEADER || kind == Kind.LEADER_CHANGED;
+            if (repeatable && loop.nanoTime() - deadlineNanos < 0) {
+                MemberRequest next = kind == Kind.LEADER_CHANGED ? request.again() : request;
+                retries.later(() -> attempt(next, deadlineNanos, done));
+            } else {
+                done.completeExceptionally(
+                        kind == Kind.NOT_LEADER
+                                ? new ReplicationException(Kind.NO_LEADER, "no leader was found in time")
+                                : ReplicationException.causeOf(failure));
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<Members> inForce(long member, Members decided) {
+        CompletableFuture<Members> done = new CompletableFuture<>();
+        if (member == self && !decided.contains(self)) {
+            // The leaders stop sending to this node, which hears of the end only when it is refused.
+            removal.thenRun(() -> done.complete(decided));
+        }
+        awaitGroups(member, decided, retries.deadlineNanos(), done);
+        return done;
+    }
+
+    private void awaitGroups(long member, Members decided, long deadlineNanos, CompletableFuture<Members> done) {
+        List<Integer> behind = groups.stream()
+                .filter(group ->
+                        !ReconfigurationSteps.hasFollowed(group.replica().appliedConfiguration(), member, decided))
+                .map(RaftGroup::number)
+                .toList();
+        if (behind.isEmpty() || done.isDone()) {
+            done.complete(decided);
+        } else if (loop.nanoTime() - deadlineNanos < 0) {
+            retries.later(() -> awaitGroups(member, decided, deadlineNanos, done));
+        } else {
+            LOG.warn(
+                    "members-not-in-force member={} groups={} remedy=\"keep all nodes running, also a removed one\"",
+                    Long.toHexString(member),
+                    behind);
+            done.completeExceptionally(
+                    new ReplicationException(Kind.TIMED_OUT, "groups " + behind + " have not followed in time"));
+        }
+    }
+
+    /** Completes with the reason when another node says that no group has this one any more. */
+    public CompletableFuture<String> removal() {
+        return removal;
+    }
+
+    private CompletableFuture<Members> askLeader(MemberRequest request, long deadlineNanos) {
+        long leader = groupZero.replica().status().leaderId();
+        if (leader == ReplicaStatus.NO_LEADER) {
+            return CompletableFuture.failedFuture(new ReplicationException(Kind.NO_LEADER, "no leader is known"));
+        }
+        long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - loop.nanoTime()));
+        return groupZero
+                .leaderCalls()
+                .call(leader, PeerMessages.CHANGE_MEMBERS, request.encode(), millis)
+                .handle((response, failure) -> {
+                    if (failure != null) {
+                        boolean neverSent = ReplicationException.causeOf(failure) instanceof TransportException sending
+                                && sending.isNeverSent();
+                        throw new ReplicationException(
+                                neverSent ? Kind.NOT_LEADER : Kind.LEADER_CHANGED,
+                                String.valueOf(failure.getMessage()));
+                    }
+                    return MemberResponse.decode(response).members();
+                });
+    }
+
+    /** Decides a change on the leader of group 0. */
+    private CompletableFuture<Members> decide(MemberRequest request, long deadlineNanos) {
+        return probe.runningMembers(ANSWER_MILLIS_MAX).thenCompose(running -> {
+            if (request.kind() == MemberRequest.Kind.JOIN) {
+                requireVacant(request, running);
+            }
+            return decide(request, running, deadlineNanos);
+        });
+    }
+
+    /** Two nodes with the same URL are a mistake, which must not cost the running one its place. */
+    private void requireVacant(MemberRequest request, Set<Long> running) {
+        members()
+                .at(request.peerUrl())
+                .filter(member -> !member.disk().equals(request.disk()) && running.contains(member.id()))
+                .ifPresent(member -> {
+                    throw new ReplicationException(
+                            Kind.PEER_URL_EXISTS,
+                            "member " + member + " is running: stop it first, or give this node a peer URL of its own");
+                });
+    }
+
+    private CompletableFuture<Members> decide(MemberRequest request, Set<Long> running, long deadlineNanos) {
+        return loop.submit(() -> groupZero
+                        .configurations()
+                        .add(
+                                present -> present.with(
+                                        ChangeRules.apply(request, Members.of(present), new LeaderHealth(running))),
+                                deadlineNanos))
+                .thenCompose(decided -> decided)
+                .thenApply(decided -> {
+                    LOG.info("members-decided change={} members={}", request.kind(), Members.of(decided));
+                    loop.execute(reconciler::tick);
+                    return Members.of(decided);
+                });
+    }
+
+    /** What the leader of group 0 knows of the others. */
+    private final class LeaderHealth implements ChangeRules.Health {
+        private final Set<Long> started = groupZero.replica().keyspace().members().stream()
+                .map(io.mandate.keyspace.api.Member::id)
+                .collect(Collectors.toSet());
+
+        private final Set<Long> running;
+
+        LeaderHealth(Set<Long> running) {
+            this.running = running;
+        }
+
+        @Override
+        public boolean isStarted(long member) {
+            return started.contains(member);
+        }
+
+        @Override
+        public boolean isRunning(long member) {
+            return member == self || running.contains(member);
+        }
+
+        @Override
+        public boolean isReady(long member) {
+            return isRunning(member) && groupZero.core().partOf(member) >= READY_PART;
+        }
+    }
+
+    /** Registers what other nodes ask this one. */
+    public void handleCalls() {
+        network.handle(0, PeerMessages.CHANGE_MEMBERS, request -> {
+            MemberRequest change = MemberRequest.decode(ByteBuffer.wrap(request));
+            return answered(
+                    groupZero.replica().leads()
+                            ? decide(change, retries.deadlineNanos())
+                            : CompletableFuture.failedFuture(ReplicationException.notLeader()));
+        });
+        network.handleJoins(request -> {
+            ClusterJoin.Request join = ClusterJoin.Request.decode(ByteBuffer.wrap(request));
+            return answered(
+                    Identity.rejectionOfGroups(join.groups(), options.settings().groups())
+                            .map(reason -> CompletableFuture.<Members>failedFuture(
+                                    new ReplicationException(Kind.MEMBER_NOT_FOUND, reason)))
+                            .orElseGet(() -> change(join.request())));
+        });
+    }
+
+    private CompletableFuture<byte[]> answered(CompletableFuture<Members> change) {
+        return change.handle((members, failure) -> {
+            if (failure == null) {
+                return new MemberResponse(options.clusterId(), members).encode();
+            }
+            return MemberResponse.encode(
+                    ReplicationException.causeOf(failure) instanceof ReplicationException known
+                            ? known
+                            : new ReplicationException(Kind.LEADER_CHANGED, String.valueOf(failure.getMessage())));
+        });
+    }
+}

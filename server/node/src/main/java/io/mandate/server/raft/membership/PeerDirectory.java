@@ -1,0 +1,193 @@
+package io.mandate.server.raft.membership;
+
+import io.mandate.raft.Configuration;
+import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.Members;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.group.RaftGroup;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.transport.PeerNetwork;
+import java.net.InetSocketAddress;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The nodes that may connect to this one, and where they are. They are the members that this node's groups have, which
+ * follow the decided {@link Members} with a delay. The directory keeps the network connected to them.
+ *
+ * <p>Thread-safe, except for {@link #refresh}, which runs on the node's loop.
+ */
+public final class PeerDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerDirectory.class);
+
+    /** Nodes that have connected while nobody could say whether they are members. */
+    private static final int STRANGERS_MAX = Configuration.MEMBERS_MAX;
+
+    private final ReplicaOptions options;
+    private final PeerNetwork network;
+    private final LoopTasks loop;
+    private final List<RaftGroup> groups;
+    private final RaftGroup groupZero;
+    private final long self;
+
+    /** The latest URLs that members have given themselves, by id; newer than the decided ones after a move. */
+    private final Map<Long, String> reported = new ConcurrentHashMap<>();
+
+    /** The URLs of all members of this node's groups, by id, including those that are leaving. */
+    private volatile Map<Long, String> connectable;
+
+    /**
+     * All members of this node's groups, of which one that is leaving may not have said where it is; and whether every
+     * group has the latest members here, for good. Otherwise one that another node needs may be unknown here.
+     */
+    private volatile Known known;
+
+    private record Known(Set<Long> members, boolean isComplete) {}
+
+    // Only the loop uses what follows.
+
+    /** Whether the groups are restored from the disk: their members are not known before. */
+    private boolean started;
+
+    private String checkedUrl = "";
+
+    public PeerDirectory(ReplicaOptions options, PeerNetwork network, LoopTasks loop, List<RaftGroup> groups) {
+        this.options = options;
+        this.network = network;
+        this.loop = loop;
+        this.groups = groups;
+        this.groupZero = groups.get(0);
+        this.self = options.memberId();
+        this.connectable = Members.initial(options).peerUrls();
+        this.known = new Known(connectable.keySet(), false);
+    }
+
+    private Members members() {
+        return groupZero.replica().members();
+    }
+
+    /** Whether a node belongs to the cluster, or to a group that it has not left yet. */
+    public boolean isMember(long id) {
+        return known.members().contains(id) || members().contains(id);
+    }
+
+    /** Whether a node was a member of the cluster, and no group of this node has it any more. */
+    public boolean isRemoved(long id) {
+        Known present = known;
+        return present.isComplete()
+                && !present.members().contains(id)
+                && members().removed().contains(id);
+    }
+
+    /**
+     * Without a leader, or while a group is behind, an unknown node may be a member that is needed to elect one, or
+     * that leads. Raft does not need this check at all (thesis §4.1); it keeps nodes away that do not belong here.
+     */
+    public boolean mayBeNew() {
+        return (!known.isComplete() || !groupZero.replica().status().hasLeader()) && reported.size() < STRANGERS_MAX;
+    }
+
+    /** The peer URLs of those that are {@linkplain #isMember members}, by their ids. */
+    public Map<Long, String> peerUrls() {
+        Map<Long, String> urls = new HashMap<>(members().peerUrls());
+        urls.putAll(connectable);
+        return urls;
+    }
+
+    public boolean mayConnect(long id) {
+        return isMember(id) || mayBeNew();
+    }
+
+    /** A node that may connect says where it is: after a move, this node may not know that yet. */
+    public void isAt(long id, String peerUrl) {
+        if (ClusterMember.isPeerUrl(peerUrl)
+                && !peerUrl.equals(connectable.get(id))
+                && !peerUrl.equals(reported.put(id, peerUrl))) {
+            loop.execute(this::connect);
+        }
+    }
+
+    /** Takes over the members that the groups have now. Must not be called before the groups are restored. */
+    void refresh() {
+        started = true;
+        connect();
+        if (known.isComplete() && groupZero.replica().status().hasLeader()) {
+            members().find(self).map(ClusterMember::peerUrl).ifPresent(this::warnIfElsewhere);
+        }
+    }
+
+    /** Connects to the members that the groups have now. Runs on the loop. */
+    private void connect() {
+        if (!started) {
+            return;
+        }
+        // Before a leader has added this node, it answers every node that connects to it.
+        groups.stream()
+                .map(group -> Members.of(group.core().configuration()))
+                .max(Comparator.comparing(Members::version))
+                .filter(latest -> latest.version() > 0)
+                .ifPresent(this::know);
+        Map<Long, String> urls = new HashMap<>(connectable);
+        reported.keySet().removeIf(member -> !urls.containsKey(member) && !mayBeNew());
+        reported.forEach(urls::putIfAbsent);
+        urls.remove(self);
+        network.changeMembers(urls.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, member -> addresses(member.getKey(), member.getValue()))));
+    }
+
+    private void know(Members latest) {
+        Set<Long> present = new HashSet<>();
+        boolean complete = true;
+        for (RaftGroup group : groups) {
+            Configuration configuration = group.core().configuration();
+            present.addAll(configuration.members());
+            // A leader that removes itself needs its connections to commit that, and to name its successor.
+            present.addAll(group.replica().appliedConfiguration().members());
+            if (group.replica().status().hasLeader()) {
+                present.add(group.replica().status().leaderId());
+            }
+            complete &= group.core().isConfigurationCommitted()
+                    && Members.of(configuration).version() == latest.version();
+        }
+        Map<Long, String> urls = new HashMap<>();
+        for (long member : present) {
+            Optional.ofNullable(connectable.getOrDefault(member, reported.get(member)))
+                    .ifPresent(url -> urls.put(member, url));
+        }
+        for (ClusterMember member : latest.list()) {
+            present.add(member.id());
+            urls.put(member.id(), member.peerUrl());
+        }
+        connectable = Map.copyOf(urls);
+        known = new Known(Set.copyOf(present), complete);
+    }
+
+    private List<InetSocketAddress> addresses(long member, String url) {
+        return Stream.of(url, reported.getOrDefault(member, url))
+                .distinct()
+                .map(ClusterMember::address)
+                .toList();
+    }
+
+    /** Connections that exist are kept, so a wrong URL would only show after a restart. */
+    private void warnIfElsewhere(String decidedUrl) {
+        String ownUrl = options.peerUrl(options.ownAddress());
+        if (!decidedUrl.equals(checkedUrl) && !Members.isSameUrl(decidedUrl, ownUrl)) {
+            LOG.warn(
+                    "peer-url-differs decided={} own={} remedy=\"restart this node there, or 'member update' it\"",
+                    decidedUrl,
+                    ownUrl);
+        }
+        checkedUrl = decidedUrl;
+    }
+}
