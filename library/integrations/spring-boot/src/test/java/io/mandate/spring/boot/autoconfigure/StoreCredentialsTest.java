@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.mock.env.MockEnvironment;
 
 /** Compares texts only: nothing connects to these addresses. */
 class StoreCredentialsTest {
-    private static MockEnvironment application(String url) {
-        return new MockEnvironment()
-                .withProperty("spring.datasource.url", url)
-                .withProperty("spring.datasource.username", "app")
-                .withProperty("spring.datasource.password", "secret");
+    /** The same class files run on Spring 7, where the setters of {@code MockEnvironment} have other signatures. */
+    private static MockEnvironment application(String url, String... more) {
+        MockEnvironment environment = new MockEnvironment();
+        TestPropertyValues.of("spring.datasource.url=" + url)
+                .and("spring.datasource.username=app", "spring.datasource.password=secret")
+                .and(more)
+                .applyTo(environment);
+        return environment;
     }
 
     @ParameterizedTest
@@ -41,7 +45,7 @@ class StoreCredentialsTest {
     void theStoresOwnUserGoesFirst() {
         String url = "jdbc:postgresql://db/shop";
 
-        assertThat(StoreCredentials.of(url, application(url).withProperty("MANDATE_JDBC_USER", "ops")))
+        assertThat(StoreCredentials.of(url, application(url, "MANDATE_JDBC_USER=ops")))
                 .isEmpty();
     }
 }
