@@ -51,6 +51,7 @@
     <module>cli/demo</module>
     <module>cli</module>
     <module>deploy</module>
+    <module>verify/api</module>
     <module>verify/system</module>
     <module>verify/bench</module>
     <module>verify/docs</module>
@@ -111,7 +112,7 @@
     <nullaway.injected>${picocli}.Option,${picocli}.Parameters,${picocli}.Mixin</nullaway.injected>
     <nullaway.excludedFields>${nullaway.injected},${picocli}.Spec,${picocli}.ParentCommand</nullaway.excludedFields>
 
-    <!-- Published, unless a module says otherwise; with an API that is compared with that of the last release. -->
+    <!-- Published, unless a module says otherwise; the site has the Javadoc of those whose API is not unstable. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <api.unstable>${maven.deploy.skip}</api.unstable>
     <javadoc.doclint>all,-missing</javadoc.doclint>
@@ -136,6 +137,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <byte-buddy.version>1.18.3</byte-buddy.version>
+    <asm.version>9.10.1</asm.version>
     <archunit.version>1.5.0</archunit.version>
     <h2.version>2.5.252</h2.version>
     <postgresql.version>42.7.14</postgresql.version>
@@ -184,7 +186,6 @@
     <source.plugin.version>3.4.0</source.plugin.version>
     <javadoc.plugin.version>3.12.0</javadoc.plugin.version>
     <artifact.plugin.version>3.7.0</artifact.plugin.version>
-    <japicmp.plugin.version>0.27.0</japicmp.plugin.version>
     <gmavenplus.plugin.version>4.3.1</gmavenplus.plugin.version>
     <groovy.version>5.1.3</groovy.version>
   </properties>
@@ -766,35 +767,6 @@
                 <id>javadoc</id>
                 <goals>
                   <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <!-- Compares the API with the last release, and warns while there is none. -->
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <version>${japicmp.plugin.version}</version>
-            <configuration>
-              <skip>${api.unstable}</skip>
-              <parameter>
-                <excludes>
-                  <exclude>io.mandate.election.internal.*</exclude>
-                </excludes>
-                <onlyModified>true</onlyModified>
-                <ignoreMissingOldVersion>true</ignoreMissingOldVersion>
-                <breakBuildBasedOnSemanticVersioning>true</breakBuildBasedOnSemanticVersioning>
-                <breakBuildBasedOnSemanticVersioningForMajorVersionZero>
-                  true
-                </breakBuildBasedOnSemanticVersioningForMajorVersionZero>
-              </parameter>
-            </configuration>
-            <executions>
-              <execution>
-                <id>api</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>cmp</goal>
                 </goals>
               </execution>
             </executions>

@@ -1,0 +1,105 @@
+package io.mandate.verify.api;
+
+import io.mandate.election.Election;
+import io.mandate.election.ElectionRuntime;
+import io.mandate.micrometer.ElectionMetrics;
+import io.mandate.testkit.InMemoryStore;
+import io.mandate.testkit.SimulatedStore;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The meters that the library and a node publish when they run: names, types and labels. */
+final class Meters {
+    private static final String LIBRARY = "Micrometer";
+    private static final long POLL_NANOS = 10_000_000;
+    private static final String NODE = "/metrics";
+    private static final Pattern TYPE = Pattern.compile("# TYPE (\\w+) (\\w+)");
+    private static final Pattern SAMPLE = Pattern.compile("(\\w+)(\\{.*})? \\S+");
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
+
+    /** Only the leader has this one, after its first heartbeat was answered. */
+    private static final String OF_HEARTBEATS = "etcd_network_peer_round_trip_time_seconds_count";
+
+    /** Whether these exist depends on the collector and on whether it has run. */
+    private static final Pattern OF_COLLECTIONS = Pattern.compile("jvm_gc_(pause|concurrent|memory_promoted).*");
+
+    /** A node reads these from /proc, and omits them where there is none. */
+    private static final List<String> OF_LINUX =
+            List.of("process_resident_memory_bytes", "process_virtual_memory_bytes");
+
+    private Meters() {}
+
+    static Offers of(Path scratch) throws Exception {
+        Offers offers = new Offers();
+        addLibrary(offers);
+        try (TwoNodes cluster = TwoNodes.start(scratch)) {
+            // Some meters appear with their first event.
+            cluster.get("/readyz");
+            cluster.post("/v3/kv/put", "{\"key\": \"YQ==\"}");
+            await(() -> cluster.metrics().contains(OF_HEARTBEATS));
+            cluster.metrics().lines().forEach(line -> addLine(offers, line));
+        }
+        if (!System.getProperty("os.name").equals("Linux")) {
+            OF_LINUX.forEach(name -> offers.add(NODE, name, "gauge"));
+        }
+        return offers;
+    }
+
+    private static void addLine(Offers offers, String line) {
+        Matcher type = TYPE.matcher(line);
+        Matcher sample = SAMPLE.matcher(line);
+        if (OF_COLLECTIONS.matcher(line).find()) {
+            return;
+        }
+        if (type.matches()) {
+            offers.add(NODE, type.group(1), type.group(2));
+        } else if (sample.matches()) {
+            offers.add(
+                    NODE,
+                    sample.group(1),
+                    LABEL.matcher(line)
+                            .results()
+                            .map(label -> "label " + label.group(1))
+                            .toList());
+        }
+    }
+
+    private static void addLibrary(Offers offers) throws Exception {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        try (InMemoryStore store = SimulatedStore.inMemory();
+                ElectionRuntime runtime = ElectionRuntime.create();
+                ElectionMetrics metrics = new ElectionMetrics(runtime)) {
+            metrics.bindTo(registry);
+            Election.on(store).runtime(runtime).name("billing").join().runWhileLeading(term -> {});
+            // Another thread registers the meters of an election, and then counts its term.
+            await(() -> hasCounted(registry));
+            for (Meter meter : registry.getMeters()) {
+                Meter.Id id = meter.getId();
+                offers.add(LIBRARY, id.getName(), id.getType().name());
+                for (Tag tag : id.getTags()) {
+                    offers.add(LIBRARY, id.getName(), tag.getKey() + "=" + tag.getValue());
+                }
+            }
+        }
+    }
+
+    private static boolean hasCounted(SimpleMeterRegistry registry) {
+        return registry.getMeters().stream().anyMatch(meter -> meter instanceof Counter counter && counter.count() > 0);
+    }
+
+    /** Gives up silently: the comparison then names the meter that is missing. */
+    private static void await(Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + TwoNodes.TIMEOUT.toNanos();
+        while (!condition.call() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mandate.verify.api;
+
+import org.jspecify.annotations.NullMarked;
