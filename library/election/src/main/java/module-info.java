@@ -23,6 +23,9 @@ module io.mandate.election {
     exports io.mandate.election.spi.retry;
     exports io.mandate.election.store;
     exports io.mandate.election.store.records;
+
+    // Deprecated forwards (UPGRADING.md).
+    exports io.mandate.election.schedule;
     exports io.mandate.election.internal to
             io.mandate.testkit;
     exports io.mandate.election.internal.driver to

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All elections of a process on one store and with one time to live share a lease and the thread that renews it, and
  * nothing else. A candidate that loses its term campaigns again by itself until its work is done. Thread-safe.
  */
-public final class Election implements AutoCloseable {
+public final class Election extends ElectionForwards implements AutoCloseable {
     private final ElectionDriver driver;
 
     Election(ElectionSettings settings) {
@@ -83,6 +83,7 @@ public final class Election implements AutoCloseable {
     }
 
     /** As {@link #whileLeading}, for work without a result. */
+    @Override
     public void runWhileLeading(TermAction work) throws InterruptedException {
         whileLeading(withoutResult(work));
     }
@@ -97,6 +98,7 @@ public final class Election implements AutoCloseable {
     }
 
     /** As {@link #whileLeadingAsync}, for work without a result. */
+    @Override
     public CompletableFuture<@Nullable Void> runWhileLeadingAsync(TermAction work) {
         return whileLeadingAsync(withoutResult(work));
     }

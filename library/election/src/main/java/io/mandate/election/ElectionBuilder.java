@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Describes a candidate. {@link #join} checks every setting; its refusal names the setting, its bounds and what to do.
  * The builder can be used again; existing candidates keep their settings. Not thread-safe.
  */
-public final class ElectionBuilder {
+public final class ElectionBuilder extends ElectionBuilderForwards {
     private static final Duration TTL_DEFAULT = Duration.ofSeconds(5);
 
     private final LeaseStore store;
@@ -96,6 +96,7 @@ public final class ElectionBuilder {
      * must refuse what the work writes after that. By default the election is released only when the work has returned,
      * even if the work ignores its interruption.
      */
+    @Override
     public ElectionBuilder releaseWhenDrainTimesOut() {
         this.releasesWhenDrainTimesOut = true;
         return this;
@@ -105,6 +106,7 @@ public final class ElectionBuilder {
      * Whether the candidate leaves the election by itself when the JVM shuts down; true by default. With false, the
      * caller closes it.
      */
+    @Override
     public ElectionBuilder shutdownHook(boolean enabled) {
         this.shutdownHook = enabled;
         return this;
@@ -138,6 +140,7 @@ public final class ElectionBuilder {
     /**
      * What owns the threads and the lease, and closes the candidate; by default {@link ElectionRuntime#ofProcess()}.
      */
+    @Override
     public ElectionBuilder runtime(ElectionRuntime runtime) {
         this.runtime = Objects.requireNonNull(runtime, "runtime");
         return this;

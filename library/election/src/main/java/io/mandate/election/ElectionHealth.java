@@ -16,4 +16,24 @@ public record ElectionHealth(State state, String storeFailure) {
         /** It leads. Before you act, call {@link Term#requireValid}. */
         LEADING
     }
+
+    /** @deprecated use {@link State} */
+    @Deprecated
+    public enum Standing {
+        OUT,
+        CAMPAIGNING,
+        LEADING
+    }
+
+    /** @deprecated use the constructor with a {@link State} */
+    @Deprecated
+    public ElectionHealth(Standing standing, String storeFailure) {
+        this(standing == Standing.OUT ? State.NOT_CAMPAIGNING : State.valueOf(standing.name()), storeFailure);
+    }
+
+    /** @deprecated use {@link #state} */
+    @Deprecated
+    public Standing standing() {
+        return state == State.NOT_CAMPAIGNING ? Standing.OUT : Standing.valueOf(state.name());
+    }
 }

@@ -3,7 +3,8 @@ package io.mandate.election;
 import io.mandate.election.internal.driver.Observer;
 
 /** An observer that {@link Election#observe} registered, until it is closed. Thread-safe. */
-public final class LeaderObservation implements AutoCloseable {
+@SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
+public final class LeaderObservation implements Observation {
     private final Observer observer;
 
     LeaderObservation(Observer observer) {

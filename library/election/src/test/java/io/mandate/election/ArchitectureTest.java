@@ -21,9 +21,12 @@ import java.util.concurrent.Executor;
 @AnalyzeClasses(packages = "io.mandate.election", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     /** What a service begins with: these use the drivers, and nothing below uses them. */
+    @SuppressWarnings("deprecation") // The forwards have their layer too.
     private static final DescribedPredicate<JavaClass> FACADES = belongToAnyOf(
             Election.class,
             ElectionBuilder.class,
+            ElectionBuilderForwards.class,
+            RuntimeSource.class,
             ElectionRuntime.class,
             Leadership.class,
             LeaderObservation.class,
@@ -95,6 +98,10 @@ class ArchitectureTest {
                     "time",
                     "retry",
                     "values")
+            .layer("deprecated schedules")
+            .definedBy("io.mandate.election.schedule")
+            .whereLayer("deprecated schedules")
+            .mayOnlyAccessLayers("facades", "store", "values")
             .whereLayer("facades")
             .mayOnlyAccessLayers("driver", "session", "store", "work", "values")
             .whereLayer("guard")

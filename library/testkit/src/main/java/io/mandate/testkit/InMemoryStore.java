@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * follows the whole contract of {@link LeaseStore}. Answers and watch notifications arrive on a daemon thread, which
  * ends while the store is idle. Thread-safe.
  */
-public final class InMemoryStore implements LeaseStore {
+public final class InMemoryStore extends PlantingForwards implements LeaseStore {
     /** The limit of open watches for each connection. A test that needs more has forgotten to close them. */
     static final int WATCHES_MAX = 10_000;
 
@@ -47,6 +47,7 @@ public final class InMemoryStore implements LeaseStore {
     }
 
     /** Makes the store break its contract. */
+    @Override
     public void plant(PlantedStoreFault fault) {
         keyspace.plant(fault);
     }

@@ -30,7 +30,7 @@ import java.util.random.RandomGenerator;
  * LeaseStore connection = store.client(process);
  * }</pre>
  */
-public final class SimulatedStore {
+public final class SimulatedStore extends PlantingForwards {
     static final StoreGuarantees GUARANTEES =
             new StoreGuarantees("the simulated store", StoreGuarantees.Expiry.STORE, 100, 1, true, true);
 
@@ -71,6 +71,7 @@ public final class SimulatedStore {
     }
 
     /** Makes the store itself break its contract. */
+    @Override
     public void plant(PlantedStoreFault fault) {
         keyspace.plant(fault);
     }

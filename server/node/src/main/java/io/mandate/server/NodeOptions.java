@@ -50,7 +50,8 @@ public record NodeOptions(
         AuthOptions auth,
         Set<String> corsOrigins,
         @Nullable BackupSchedule backups,
-        boolean forceNewCluster) {
+        boolean forceNewCluster)
+        implements NodeOptionsForwards {
     public NodeOptions {
         corsOrigins = Set.copyOf(corsOrigins);
         listenClientUrls = List.copyOf(listenClientUrls);
@@ -126,7 +127,7 @@ public record NodeOptions(
     }
 
     /** Collects options. Not thread-safe. */
-    public static final class Builder {
+    public static final class Builder extends NodeBuilderForwards {
         private final String name;
         private final Path dataDirectory;
         private List<URI> listenClientUrls = List.of(URI.create("http://localhost:2379"));
@@ -149,6 +150,11 @@ public record NodeOptions(
         private Builder(String name, Path dataDirectory) {
             this.name = name;
             this.dataDirectory = dataDirectory;
+        }
+
+        @Override
+        Builder self() {
+            return this;
         }
 
         public Builder listenClientUrls(List<URI> listenClientUrls) {
@@ -248,9 +254,9 @@ public record NodeOptions(
                     initialCluster.isEmpty() ? Map.of(name, listenPeerUrl) : initialCluster,
                     joinExisting,
                     clusterToken,
-                    raft,
-                    api,
-                    watches,
+                    amended(raft),
+                    amended(api),
+                    amended(watches),
                     autoCompaction,
                     clientTls,
                     peerTls,

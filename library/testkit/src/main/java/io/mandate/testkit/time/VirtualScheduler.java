@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A task takes no time, unless a {@link Preemption} stops it in the middle.
  */
-public final class VirtualScheduler implements Scheduler {
+@SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
+public final class VirtualScheduler implements Scheduler, io.mandate.election.RuntimeSource {
     /** The limit of waiting tasks: more are an endless loop. */
     public static final int TASKS_MAX = 100_000;
 
@@ -107,6 +108,13 @@ public final class VirtualScheduler implements Scheduler {
     public EmulatedLeases emulatedLeases(CasStore records, double driftBound, long seed) {
         return EmulationAccess.of(
                 new EmulationAccess.Parts(records, new Loop(), driftBound, new SplittableRandom(seed)));
+    }
+
+    /** @deprecated use {@link #election} or {@link #workload} */
+    @Deprecated
+    @Override
+    public ElectionRuntime electionRuntime(long seed) {
+        return runtime(seed);
     }
 
     private ElectionRuntime runtime(long seed) {

@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.util.List;
 
 /** Serves the API of the client port within this JVM, without sockets and without serializing messages. Thread-safe. */
-public final class InProcessServer implements AutoCloseable {
+@SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
+public final class InProcessServer implements InProcessDoor {
     /** gRPC's own default for connections. */
     private static final int METADATA_BYTES_MAX = 8_192;
 
@@ -37,6 +38,7 @@ public final class InProcessServer implements AutoCloseable {
     }
 
     /** Opens a channel to the server; the caller shuts it down. */
+    @Override
     public ManagedChannel channel() {
         return InProcessChannelBuilder.forName(name)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)

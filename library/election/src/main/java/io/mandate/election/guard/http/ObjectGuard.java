@@ -28,20 +28,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All writers of the object use a guard, and nobody deletes it: a deleted object has lost its token. Thread-safe.
  */
-public final class ObjectGuard implements Guard<ObjectDraft> {
-    private final URI object;
+public final class ObjectGuard extends ObjectGuardForwards implements Guard<ObjectDraft> {
+    /** Null in a guard of the deprecated {@link ObjectGuardBuilder#build()}, whose calls name their objects. */
+    private final @Nullable URI object;
+
     private final ObjectWire wire;
     private final ObjectGuardOptions options;
+    private final Executor executor;
     private final ObjectExchange exchange;
     private final SecureRandom ids = new SecureRandom();
-    private final NestedWrites nested;
 
-    ObjectGuard(URI object, ObjectWire wire, ObjectGuardOptions options, Executor executor) {
+    ObjectGuard(@Nullable URI object, ObjectWire wire, ObjectGuardOptions options, Executor executor) {
         this.object = object;
         this.wire = wire;
         this.options = options;
+        this.executor = executor;
         this.exchange = new ObjectExchange(wire, executor);
-        this.nested = new NestedWrites(object, ObjectRequest.name(object));
     }
 
     /**
@@ -87,7 +89,7 @@ public final class ObjectGuard implements Guard<ObjectDraft> {
         try {
             return exchange.run(reading());
         } catch (InterruptedException interrupted) {
-            throw interrupted(object, interrupted);
+            throw interrupted(object(), interrupted);
         }
     }
 
@@ -176,7 +178,7 @@ public final class ObjectGuard implements Guard<ObjectDraft> {
     }
 
     private ReadOperation reading() {
-        return new ReadOperation(object, options, jitter());
+        return new ReadOperation(object(), options, jitter());
     }
 
     private WriteOperation writing(Term term, Expected expected, Content content) {
@@ -189,8 +191,8 @@ public final class ObjectGuard implements Guard<ObjectDraft> {
     }
 
     private WriteOperation changing(Term term, WriteOperation.Choice choice) {
-        nested.refuse(term.token());
-        return new WriteOperation(term, object, choice, options, jitter(), ids);
+        nested().refuse(term.token());
+        return new WriteOperation(term, object(), choice, options, jitter(), ids);
     }
 
     private <R> R run(Term term, ObjectOperation<R> operation) {
@@ -216,7 +218,7 @@ public final class ObjectGuard implements Guard<ObjectDraft> {
 
     private <T extends @Nullable Object> T result(Term term, GuardedWork<ObjectDraft, T> work, ObjectDraft draft) {
         try {
-            return nested.run(term.token(), () -> work.run(draft));
+            return nested().run(term.token(), () -> work.run(draft));
         } catch (Exception failed) {
             throw GuardException.unchecked(name(), term, failed);
         }
@@ -245,8 +247,33 @@ public final class ObjectGuard implements Guard<ObjectDraft> {
         }
     }
 
+    @Override
+    ObjectGuard of(URI other) {
+        return new ObjectGuard(other, wire, options, executor);
+    }
+
+    /** As {@link #update}, but returns the version that was written. */
+    GuardedWrite<StoredObject> replace(Term term, GuardedWork<ObjectDraft, ObjectDraft> work) {
+        return run(term, changing(term, new Update<>(term, work)));
+    }
+
+    CompletableFuture<GuardedWrite<StoredObject>> replaceAsync(Term term, GuardedWork<ObjectDraft, ObjectDraft> work) {
+        return exchange.start(changing(term, new Update<>(term, work)));
+    }
+
+    private URI object() {
+        if (object == null) {
+            throw new IllegalStateException("this guard was built without an object: use build(URI)");
+        }
+        return object;
+    }
+
+    private NestedWrites nested() {
+        return new NestedWrites(object(), name());
+    }
+
     private String name() {
-        return ObjectRequest.name(object);
+        return ObjectRequest.name(object());
     }
 
     /** Of the calling thread, because asynchronous steps have no thread of their own. */

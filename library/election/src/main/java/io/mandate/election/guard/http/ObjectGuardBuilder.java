@@ -3,12 +3,14 @@ package io.mandate.election.guard.http;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Describes guards. {@link #build} checks every setting; its refusal names the setting, the bounds and a remedy. Not
- * thread-safe.
+ * Describes guards. {@link #build(URI)} checks every setting; its refusal names the setting, the bounds and a remedy.
+ * Not thread-safe.
  */
 public final class ObjectGuardBuilder {
     private final HttpClient client;
@@ -78,6 +80,20 @@ public final class ObjectGuardBuilder {
      * @throws IllegalArgumentException if a setting is out of its bounds
      */
     public ObjectGuard build(URI object) {
+        return guard(Objects.requireNonNull(object, "object"));
+    }
+
+    /**
+     * A guard without an object of its own. Of its methods that read or write, only those that take a URI work.
+     *
+     * @deprecated use {@link #build(URI)}
+     */
+    @Deprecated
+    public ObjectGuard build() {
+        return guard(null);
+    }
+
+    private ObjectGuard guard(@Nullable URI object) {
         ObjectGuardOptions options =
                 new ObjectGuardOptions(metadataPrefix, etags, contentBytesMax, requestTimeout, operationTimeout);
         return new ObjectGuard(object, new ObjectWire(client, options, signer), options, executor);

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Writes of one guard wait for one another before they take a connection, in the order in which they
  * came.
  */
-public final class JdbcGuard implements Guard<Connection> {
+public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connection> {
     /** With the pauses between them about a second, in which a conflict with each of as many other writers can pass. */
     static final int TRIES_MAX = 10;
 
@@ -191,6 +191,7 @@ public final class JdbcGuard implements Guard<Connection> {
      * @throws io.mandate.election.guard.StaleTokenException if a larger token has written to the resource
      * @throws IllegalArgumentException if auto-commit is on: the lock would be released before the next statement
      */
+    @Override
     public void fence(Term term, Connection connection) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalArgumentException(

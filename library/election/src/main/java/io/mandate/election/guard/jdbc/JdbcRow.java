@@ -124,6 +124,14 @@ public final class JdbcRow {
         }
     }
 
+    /** @deprecated use {@link #update(Term, Connection, Map)} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency.
+    public boolean update(Connection connection, Term term, Map<String, ? extends @Nullable Object> values)
+            throws SQLException {
+        return update(term, connection, values);
+    }
+
     /** @param commits whether the statement is its own transaction, so that no rollback can follow a failure */
     private int execute(Connection connection, String sql, List<@Nullable Object> parameters, boolean commits)
             throws SQLException {

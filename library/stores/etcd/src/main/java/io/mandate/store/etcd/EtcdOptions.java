@@ -38,6 +38,13 @@ public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int g
         }
     }
 
+    /** @deprecated use {@link #of}, {@link #withRequestTimeout} and {@link #withGroup} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency.
+    public EtcdOptions(List<String> endpoints, Duration requestTimeout, int group) {
+        this(endpoints, requestTimeout, group, EtcdSecurity.NONE);
+    }
+
     /** With the default timeout, in group 0. */
     public static EtcdOptions of(List<String> endpoints) {
         return new EtcdOptions(endpoints, REQUEST_TIMEOUT_DEFAULT, 0, EtcdSecurity.NONE);

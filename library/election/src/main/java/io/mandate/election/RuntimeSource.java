@@ -1,0 +1,12 @@
+package io.mandate.election;
+
+/**
+ * A process in virtual time, as the deprecated methods {@code scheduler} of the builders take it.
+ *
+ * @deprecated use the methods {@code election} and {@code workload} of the test kit's {@code VirtualScheduler}
+ */
+@Deprecated
+public interface RuntimeSource {
+    /** The runtime on this process' loop and clocks. The seed of the first call holds for all. */
+    ElectionRuntime electionRuntime(long seed);
+}

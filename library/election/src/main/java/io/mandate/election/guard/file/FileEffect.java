@@ -1,0 +1,27 @@
+package io.mandate.election.guard.file;
+
+/** @deprecated use {@link FileGuard#once}, whose work writes to a draft and returns the result */
+@Deprecated
+public final class FileEffect {
+    private final FileContent content;
+    private final String result;
+
+    private FileEffect(FileContent content, String result) {
+        this.content = content;
+        this.result = result;
+    }
+
+    public static FileEffect of(byte[] content, String result) {
+        return new FileEffect(FileContent.of(content), result);
+    }
+
+    public static FileEffect of(String content, String result) {
+        return new FileEffect(FileContent.of(content), result);
+    }
+
+    /** Returns the result. */
+    String applyTo(FileDraft draft) {
+        draft.write(content.bytes());
+        return result;
+    }
+}

@@ -1,0 +1,90 @@
+package io.mandate.election.guard.http;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.GuardedWrite;
+import io.mandate.election.guard.OutcomeUnknownException;
+import java.net.URI;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The deprecated methods of {@link ObjectGuard}. Each names its object, and calls a guard of that object. */
+abstract class ObjectGuardForwards {
+    /** A guard of the object with the settings of this one. */
+    abstract ObjectGuard of(URI object);
+
+    /** @deprecated use {@link ObjectGuardBuilder#build(URI)} and {@link ObjectGuard#read()} */
+    @Deprecated
+    public Optional<StoredObject> read(URI object) throws InterruptedException {
+        return interruptibly(() -> of(object).read());
+    }
+
+    /** @deprecated use {@link ObjectGuardBuilder#build(URI)} and {@link ObjectGuard#readAsync()} */
+    @Deprecated
+    public CompletableFuture<Optional<StoredObject>> readAsync(URI object) {
+        return of(object).readAsync();
+    }
+
+    /** @deprecated use {@link ObjectGuard#write(Term, Expected, Content)} */
+    @Deprecated
+    public ObjectWrite write(Term term, URI object, Expected expected, Content content) throws InterruptedException {
+        return outcome(interruptibly(() -> of(object).write(term, expected, content)));
+    }
+
+    /** @deprecated use {@link ObjectGuard#writeAsync(Term, Expected, Content)} */
+    @Deprecated
+    public CompletableFuture<ObjectWrite> writeAsync(Term term, URI object, Expected expected, Content content) {
+        return mapped(of(object).writeAsync(term, expected, content), ObjectGuardForwards::outcome);
+    }
+
+    /** @deprecated use {@link ObjectGuard#update(Term, GuardedWork)} */
+    @Deprecated
+    public ObjectWrite.Written update(Term term, URI object, Function<Optional<StoredObject>, Content> change)
+            throws InterruptedException {
+        return (ObjectWrite.Written) outcome(interruptibly(() -> of(object).replace(term, asWork(change))));
+    }
+
+    /** @deprecated use {@link ObjectGuard#updateAsync(Term, GuardedWork)} */
+    @Deprecated
+    public CompletableFuture<ObjectWrite.Written> updateAsync(
+            Term term, URI object, Function<Optional<StoredObject>, Content> change) {
+        return mapped(of(object).replaceAsync(term, asWork(change)), write -> (ObjectWrite.Written) outcome(write));
+    }
+
+    private static GuardedWork<ObjectDraft, ObjectDraft> asWork(Function<Optional<StoredObject>, Content> change) {
+        return draft -> draft.write(change.apply(draft.present()));
+    }
+
+    @SuppressWarnings("deprecation")
+    private static ObjectWrite outcome(GuardedWrite<StoredObject> write) {
+        return write instanceof GuardedWrite.Written<StoredObject> written
+                ? new ObjectWrite.Written(
+                        written.present().content(), written.present().etag())
+                : new ObjectWrite.Changed(write.present());
+    }
+
+    /** Cancelling the result cancels the write. */
+    private static <T> CompletableFuture<T> mapped(
+            CompletableFuture<GuardedWrite<StoredObject>> write, Function<GuardedWrite<StoredObject>, T> outcome) {
+        CompletableFuture<T> result = write.thenApply(outcome);
+        result.whenComplete((done, failure) -> write.cancel(true));
+        return result;
+    }
+
+    /** An {@link InterruptedException} says that nothing was written, so an unknown outcome stays what it is. */
+    private static <T> T interruptibly(Supplier<T> call) throws InterruptedException {
+        try {
+            return call.get();
+        } catch (GuardException failure) {
+            if (!(failure instanceof OutcomeUnknownException)
+                    && failure.getCause() instanceof InterruptedException interrupted
+                    && Thread.interrupted()) {
+                throw interrupted;
+            }
+            throw failure;
+        }
+    }
+}

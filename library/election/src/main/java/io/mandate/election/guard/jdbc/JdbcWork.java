@@ -1,0 +1,12 @@
+package io.mandate.election.guard.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** @deprecated use {@link io.mandate.election.guard.GuardedWork} */
+@Deprecated
+@FunctionalInterface
+public interface JdbcWork<R extends @Nullable Object> {
+    R run(Connection connection) throws SQLException;
+}

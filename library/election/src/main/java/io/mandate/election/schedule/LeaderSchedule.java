@@ -1,0 +1,35 @@
+package io.mandate.election.schedule;
+
+import io.mandate.election.Election;
+import io.mandate.election.MissedRuns;
+import io.mandate.election.store.LeaseStore;
+
+/** @deprecated use {@code election.schedule(schedule).missedRuns(policy).start(work)} */
+@Deprecated
+public final class LeaderSchedule implements AutoCloseable {
+    private final Election election;
+
+    private LeaderSchedule(Election election) {
+        this.election = election;
+    }
+
+    /**
+     * Runs the work by the schedule whenever the candidate leads.
+     *
+     * @param store the election's own; it is not used
+     * @param election is closed with the schedule
+     */
+    public static LeaderSchedule start(
+            LeaseStore store, Election election, Schedule schedule, Missed missed, ScheduledWork work) {
+        election.schedule(schedule.current())
+                .missedRuns(MissedRuns.valueOf(missed.name()))
+                .start(work);
+        return new LeaderSchedule(election);
+    }
+
+    /** Closes the election, which waits for a run that is under way. */
+    @Override
+    public void close() {
+        election.close();
+    }
+}
