@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.LdcInsnNode;
@@ -96,11 +98,16 @@ final class CommandLines {
         if (!argument.splitRegex().isEmpty()) {
             traits.add("split at " + argument.splitRegex());
         }
-        if (argument.defaultValue() != null) {
+        Object standard = argument.defaultValue() == null ? argument.initialValue() : argument.defaultValue();
+        if (argument.arity().max() > 0 && !argument.required() && isPlain(standard)) {
             String home = Pattern.quote(System.getProperty("user.home") + "/");
-            traits.add("default \"" + argument.defaultValue().replaceFirst("^" + home, "~/") + "\"");
+            traits.add("default \"" + String.valueOf(standard).replaceFirst("^" + home, "~/") + "\"");
         }
         return traits;
+    }
+
+    private static boolean isPlain(@Nullable Object value) {
+        return value instanceof String || value instanceof Number || value instanceof Duration || value instanceof Enum;
     }
 
     /** A class of options may derive the names of its variables, and then lists them in a constant. */
