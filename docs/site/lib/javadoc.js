@@ -7,7 +7,7 @@ import { filesIn, PROJECT, read, TARGET, write } from './files.js'
 const SOURCES = 'src/main/java'
 const CLASS_PATH = 'target/javadoc-class-path'
 
-/** Experimental, but meant for users (UPGRADING.md). */
+/** Public, though the rest of its module is not (UPGRADING.md). */
 const EXPERIMENTAL = new Map([['server', ['io.mandate.server']]])
 
 function modulesBelow(project, parent) {
