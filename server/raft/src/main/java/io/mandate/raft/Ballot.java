@@ -2,7 +2,8 @@ package io.mandate.raft;
 
 /**
  * The latest Raft term that a member has seen, and the candidate that it voted for in that term (§3.4). It must be
- * durable before the member tells anybody.
+ * durable before the member tells anybody. etcd's Raft calls it the HardState, which there also has the committed
+ * index.
  *
  * @param vote the candidate's id, or {@link #NOBODY}
  */

@@ -1,5 +1,7 @@
 package io.mandate.raft;
 
+import static io.mandate.raft.Invariants.check;
+
 import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
@@ -38,6 +40,7 @@ final class Leader implements Role {
         this.log = log;
         this.self = self;
         this.term = term;
+        check(log.lastTerm() < term, "term %d begins after an entry of term %d", term, log.lastTerm());
         log.append(term, TermStart.INSTANCE);
         this.firstIndex = log.lastIndex();
         this.heartbeatNanos = core.nowNanos();
@@ -149,6 +152,16 @@ final class Leader implements Role {
         if (progress == null) {
             return; // was removed
         }
+        check(
+                response.matchIndex() <= log.lastIndex(),
+                "a member acknowledges entry %d, but the leader's log ends at %d",
+                response.matchIndex(),
+                log.lastIndex());
+        check(
+                response.round() <= rounds.round(),
+                "a member answers read round %d, but the latest is %d",
+                response.round(),
+                rounds.round());
         progress.heard(response.round(), core.nowNanos());
         if (progress.accepted(response)) {
             if (progress.state() == Progress.State.SNAPSHOT
@@ -215,6 +228,11 @@ final class Leader implements Role {
     }
 
     private void endRound() {
+        check(
+                rounds.readIndex() <= log.committedIndex(),
+                "reads must see entry %d, but only %d is committed",
+                rounds.readIndex(),
+                log.committedIndex());
         rounds.end(log.configuration().reachedByMajority(this::round), (member, ticket) -> {
             if (member == self) {
                 core.answerReads(ticket, rounds.readIndex(), term);
@@ -234,6 +252,11 @@ final class Leader implements Role {
 
     /** Sends what each member lacks. */
     void sendDue() {
+        check(
+                log.lastTerm() == term,
+                "the log of the leader of term %d ends with an entry of term %d",
+                term,
+                log.lastTerm());
         if (knowsCommitted()) {
             rounds.begin(log.committedIndex());
             endRound();
@@ -243,11 +266,17 @@ final class Leader implements Role {
     }
 
     private void sendDue(long member, Progress progress) {
+        check(
+                progress.nextIndex() <= log.lastIndex() + 1,
+                "entry %d is sent next, but the log ends at %d",
+                progress.nextIndex(),
+                log.lastIndex());
         boolean sent = sendEntries(member, progress);
         if (!sent && (heartbeat || progress.lacks(rounds.round(), log.committedIndex()))) {
             send(member, progress, heartbeatPosition(progress), List.of());
         }
         if (member == transferee && !candidacyRequested && hasWholeLog(progress)) {
+            check(log.configuration().isVoter(member), "term %d is handed over to a member that is no voter", term);
             candidacyRequested = true;
             core.send(new CandidacyRequest(self, member, term));
         }

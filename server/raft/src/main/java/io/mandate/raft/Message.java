@@ -157,7 +157,10 @@ public sealed interface Message {
         }
     }
 
-    /** Asks a member to stand for election at once, as the leader wants to hand over (§3.10, TimeoutNow). */
+    /**
+     * Asks a member to stand for election at once, as the leader wants to hand over. The thesis (§3.10) and etcd's Raft
+     * call this message TimeoutNow.
+     */
     record CandidacyRequest(long from, long to, long term) implements Message {
         @Override
         public void accept(Handler handler) {

@@ -1,5 +1,7 @@
 package io.mandate.raft;
 
+import static io.mandate.raft.Invariants.check;
+
 /**
  * What a leader knows of another member's log, and what it has sent.
  *
@@ -43,6 +45,11 @@ final class Progress {
     Progress(long nextIndex, long nowNanos) {
         this.nextIndex = nextIndex;
         this.heardNanos = nowNanos;
+        checkIndexes();
+    }
+
+    private void checkIndexes() {
+        check(matchIndex < nextIndex, "a member has entry %d, but entry %d is sent next", matchIndex, nextIndex);
     }
 
     State state() {
@@ -82,6 +89,7 @@ final class Progress {
     }
 
     void startReading() {
+        check(isReady(), "entry %d is read for a member that cannot be sent it", nextIndex);
         reading = true;
     }
 
@@ -105,6 +113,7 @@ final class Progress {
 
     /** Probes from the next heartbeat on: the member may not be reachable now. */
     void probeLater() {
+        check(state == State.SNAPSHOT, "a snapshot was sent to a member that is at entry %d and needs none", nextIndex);
         probe(matchIndex + 1);
         probing = true;
     }
@@ -115,6 +124,21 @@ final class Progress {
     }
 
     void sent(Message.AppendRequest request) {
+        checkIndexes();
+        check(request.round() >= sentRound, "read round %d is sent after round %d", request.round(), sentRound);
+        check(
+                request.committedIndex() >= toldCommittedIndex,
+                "the committed index %d is sent after %d",
+                request.committedIndex(),
+                toldCommittedIndex);
+        if (!request.entries().isEmpty()) {
+            check(isReady(), "entry %d is sent to a member that must answer first", nextIndex);
+            check(
+                    request.previous().index() == nextIndex - 1,
+                    "entries after %d are sent, but %d is the next one",
+                    request.previous().index(),
+                    nextIndex);
+        }
         sentRound = request.round();
         toldCommittedIndex = request.committedIndex();
         if (state == State.PROBE) {

@@ -1,5 +1,7 @@
 package io.mandate.raft;
 
+import static io.mandate.raft.Invariants.check;
+
 import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
@@ -214,6 +216,8 @@ public final class RaftCore {
 
     /** What {@link Ready} of this number and all before said is on the disk. */
     public void persisted(long persisted) {
+        check(persisted <= number, "Ready %d is persisted, but the last one was %d", persisted, number);
+        check(persisted >= persistedNumber, "Ready %d is persisted after Ready %d", persisted, persistedNumber);
         persistedNumber = persisted;
         log.persisted(persisted);
         if (role instanceof Leader leader) {
@@ -290,6 +294,11 @@ public final class RaftCore {
     }
 
     private Ready nextReady() {
+        check(
+                log.committedIndex() >= handedCommittedIndex,
+                "the committed index falls from %d to %d",
+                handedCommittedIndex,
+                log.committedIndex());
         number++;
         Snapshot snapshot = restored;
         if (snapshot != null) {
@@ -391,6 +400,11 @@ public final class RaftCore {
 
     /** Sends a message as soon as this member's term and vote are durable: at once, unless they have just changed. */
     void send(Message message) {
+        check(
+                message.term() == ballot.term(),
+                "a message of term %d is sent in term %d",
+                message.term(),
+                ballot.term());
         (isBallotDurable() ? messages : durableMessages).add(message);
     }
 
@@ -399,6 +413,11 @@ public final class RaftCore {
     }
 
     void answerReads(long ticket, long index, long leaderTerm) {
+        check(
+                leaderTerm == 0 || leaderTerm == ballot.term(),
+                "leadership in term %d is proven in term %d",
+                leaderTerm,
+                ballot.term());
         if (reads.answer(ticket)) {
             readsReady = new ReadsReady(ticket, index, leaderTerm);
         }
@@ -415,6 +434,11 @@ public final class RaftCore {
     // Transitions.
 
     private void setBallot(Ballot next) {
+        check(next.term() >= ballot.term(), "the term falls from %d to %d", ballot.term(), next.term());
+        check(
+                next.term() > ballot.term() || ballot.vote() == Ballot.NOBODY,
+                "the vote in term %d is given a second time",
+                ballot.term());
         if (next.term() > ballot.term()) {
             // What they acknowledge may be replaced before it is written.
             durableMessages.clear();
@@ -424,6 +448,7 @@ public final class RaftCore {
     }
 
     private Follower follow(long term, long leader) {
+        check(term >= ballot.term(), "term %d is followed in term %d", term, ballot.term());
         if (term > ballot.term()) {
             setBallot(new Ballot(term, Ballot.NOBODY));
         }
@@ -437,6 +462,8 @@ public final class RaftCore {
     }
 
     private void stand(Purpose purpose) {
+        check(!(role instanceof Leader), "the leader of term %d stands for election", ballot.term());
+        check(log.mayStand(self), "a member that is no voter stands for election in term %d", ballot.term());
         if (purpose != Purpose.PRE_VOTE) {
             setBallot(new Ballot(ballot.term() + 1, self));
         }
@@ -456,6 +483,7 @@ public final class RaftCore {
             if (candidate.isPreVote()) {
                 stand(Purpose.ELECTION);
             } else {
+                check(ballot.vote() == self, "a member wins term %d without its own vote", ballot.term());
                 role = new Leader(this, options, log, self, ballot.term());
                 reads.leaderChanged();
             }
@@ -497,6 +525,10 @@ public final class RaftCore {
                 if (ballot.vote() == Ballot.NOBODY) {
                     setBallot(new Ballot(ballot.term(), request.from()));
                 }
+                check(
+                        ballot.vote() == request.from(),
+                        "a vote in term %d is granted that another candidate has",
+                        ballot.term());
                 if (role.leader() == Ballot.NOBODY) {
                     follow(ballot.term(), Ballot.NOBODY); // gives the candidate time to win
                 }
@@ -558,6 +590,7 @@ public final class RaftCore {
                 follower.heard(nowNanos);
                 return follower;
             }
+            check(role.leader() == Ballot.NOBODY, "term %d has a second leader", ballot.term());
             return follow(ballot.term(), leader);
         }
 
@@ -600,6 +633,11 @@ public final class RaftCore {
         @Override
         public void onReadResponse(ReadResponse response) {
             if (role instanceof Follower follower) {
+                check(
+                        follower.verifiedIndex() <= log.lastIndex(),
+                        "the log was equal to the leader's up to %d, and now ends at %d",
+                        follower.verifiedIndex(),
+                        log.lastIndex());
                 // Spares the wait for a message that says what is committed.
                 log.commit(Math.min(response.index(), follower.verifiedIndex()));
             }

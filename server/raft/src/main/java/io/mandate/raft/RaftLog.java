@@ -1,5 +1,7 @@
 package io.mandate.raft;
 
+import static io.mandate.raft.Invariants.check;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -47,10 +49,41 @@ final class RaftLog {
         this.handedIndex = lastIndex;
     }
 
+    /** What holds between any two calls. */
+    private void checkIndexes() {
+        check(
+                start.index() <= committedIndex,
+                "the log starts at %d, after the committed index %d",
+                start.index(),
+                committedIndex);
+        check(committedIndex <= lastIndex, "entry %d is committed, but the log ends at %d", committedIndex, lastIndex);
+        check(
+                durableIndex <= handedIndex,
+                "entry %d is durable, but only %d was to be written",
+                durableIndex,
+                handedIndex);
+        check(handedIndex <= lastIndex, "entry %d was to be written, but the log ends at %d", handedIndex, lastIndex);
+        check(
+                recent.first() > start.index(),
+                "entry %d is in memory, but the log starts after %d",
+                recent.first(),
+                start.index());
+        long firstConfigured = configurations.get(0).index();
+        check(
+                firstConfigured == start.index(),
+                "the first configuration is that of entry %d, but the log starts at %d",
+                firstConfigured,
+                start.index());
+        long lastConfigured = configurations.get(configurations.size() - 1).index();
+        check(
+                lastConfigured <= lastIndex,
+                "the configuration is that of entry %d, but the log ends at %d",
+                lastConfigured,
+                lastIndex);
+    }
+
     private void add(Entry entry) {
-        if (entry.index() != lastIndex + 1) {
-            throw new AssertionError("entry " + entry.index() + " follows entry " + lastIndex);
-        }
+        check(entry.index() == lastIndex + 1, "entry %d follows entry %d", entry.index(), lastIndex);
         terms.add(entry.index(), entry.term());
         recent.add(entry);
         lastIndex = entry.index();
@@ -65,7 +98,11 @@ final class RaftLog {
     }
 
     Position last() {
-        return new Position(lastIndex, terms.termAt(lastIndex));
+        return new Position(lastIndex, lastTerm());
+    }
+
+    long lastTerm() {
+        return terms.termAt(lastIndex);
     }
 
     long lastIndex() {
@@ -87,6 +124,7 @@ final class RaftLog {
 
     /** The position of an entry from the log's start to its end. */
     Position position(long index) {
+        check(index <= lastIndex, "the term of entry %d is asked for, but the log ends at %d", index, lastIndex);
         return new Position(index, terms.termAt(index));
     }
 
@@ -164,6 +202,11 @@ final class RaftLog {
                 truncateFrom(entry.index());
                 add(entry);
             }
+            check(
+                    entry.index() <= start.index() || terms.termAt(entry.index()) == entry.term(),
+                    "the log lacks the leader's entry %d of term %d",
+                    entry.index(),
+                    entry.term());
         }
     }
 
@@ -173,9 +216,7 @@ final class RaftLog {
     }
 
     private void truncateFrom(long index) {
-        if (index <= committedIndex) {
-            throw new AssertionError("entry " + index + " is committed and must not be replaced");
-        }
+        check(index > committedIndex, "entry %d is committed and must not be replaced", index);
         terms.truncateFrom(index);
         recent.truncateFrom(index);
         configurations.removeIf(entry -> entry.index() >= index);
@@ -187,6 +228,7 @@ final class RaftLog {
                 .toList();
         writes.clear();
         writes.addAll(shortened);
+        checkIndexes();
     }
 
     /**
@@ -199,9 +241,7 @@ final class RaftLog {
     }
 
     void commit(long index) {
-        if (index > lastIndex) {
-            throw new AssertionError("entry " + index + " cannot be committed: the log ends at " + lastIndex);
-        }
+        check(index <= lastIndex, "entry %d cannot be committed: the log ends at %d", index, lastIndex);
         committedIndex = Math.max(committedIndex, index);
     }
 
@@ -213,6 +253,7 @@ final class RaftLog {
         List<Entry> entries = recent.range(handedIndex + 1, lastIndex + 1, Long.MAX_VALUE);
         handedIndex = lastIndex;
         writes.add(new Write(number, lastIndex));
+        checkIndexes();
         return entries;
     }
 
@@ -226,6 +267,7 @@ final class RaftLog {
             durableIndex = Math.max(durableIndex, writes.removeFirst().lastIndex());
         }
         recent.evict(memoryBytesMax, Math.min(durableIndex, committedIndex) + 1);
+        checkIndexes();
     }
 
     /** Whether the entries from {@code index} on are in memory. */
@@ -261,11 +303,17 @@ final class RaftLog {
             recent.dropBefore(index + 1);
             configurations.removeIf(entry -> entry.index() <= index);
             configurations.add(0, new ConfigurationEntry(index, configuration));
+            checkIndexes();
         }
     }
 
     /** Replaces the whole log by a snapshot. */
     void restore(Snapshot snapshot) {
+        check(
+                snapshot.last().index() > committedIndex,
+                "a snapshot that ends at %d replaces a log that is committed up to %d",
+                snapshot.last().index(),
+                committedIndex);
         start = snapshot.last();
         terms.reset(start);
         recent.reset(start.index() + 1);
@@ -276,6 +324,7 @@ final class RaftLog {
         handedIndex = lastIndex;
         durableIndex = 0;
         writes.clear();
+        checkIndexes();
     }
 
     /** The snapshot that replaced the log is to be persisted with the {@link Ready} of this number. */

@@ -1,5 +1,7 @@
 package io.mandate.raft;
 
+import static io.mandate.raft.Invariants.check;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ObjLongConsumer;
@@ -36,6 +38,7 @@ final class ReadRounds {
      */
     void begin(long committedIndex) {
         if (asked.isEmpty() && !waiting.isEmpty()) {
+            check(committedIndex >= readIndex, "the read index falls from %d to %d", readIndex, committedIndex);
             asked = waiting;
             waiting = new HashMap<>();
             round++;

@@ -1,5 +1,7 @@
 package io.mandate.raft;
 
+import static io.mandate.raft.Invariants.check;
+
 /**
  * The linearizable reads of this member. They are numbered by tickets in the order in which they begin, so an answer to
  * one is an answer to all before it.
@@ -40,6 +42,8 @@ final class Reads {
 
     /** The ticket to send now. */
     long send(long nowNanos) {
+        check(requested > answered, "ticket %d is sent, but %d is answered", requested, answered);
+        check(requested - sent <= 1, "ticket %d is sent after ticket %d", requested, sent);
         sent = requested;
         sentNanos = nowNanos;
         forgotten = false;

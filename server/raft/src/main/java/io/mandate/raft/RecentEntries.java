@@ -1,5 +1,7 @@
 package io.mandate.raft;
 
+import static io.mandate.raft.Invariants.check;
+
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class RecentEntries {
 
     /** Adds an entry, whose index must be the next. */
     void add(Entry entry) {
+        check(entry.index() == next, "entry %d is kept in the place of entry %d", entry.index(), next);
         if (next - first == entries.length) {
             grow();
         }
@@ -109,6 +112,7 @@ final class RecentEntries {
     }
 
     private long bytesBefore(long index) {
+        check(index <= next, "the bytes before entry %d are asked for, but the next one is %d", index, next);
         return index == next ? bytesBeforeNext : bytesBefore[slot(index)];
     }
 

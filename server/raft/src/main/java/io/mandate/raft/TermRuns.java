@@ -1,5 +1,7 @@
 package io.mandate.raft;
 
+import static io.mandate.raft.Invariants.check;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,10 +19,10 @@ final class TermRuns {
 
     /** Adds the next entry. */
     void add(long index, long term) {
-        long lastTerm = firsts.get(firsts.size() - 1).term();
-        if (term < lastTerm) {
-            throw new AssertionError("entry " + index + " of term " + term + " follows one of term " + lastTerm);
-        }
+        Position lastRun = firsts.get(firsts.size() - 1);
+        long lastTerm = lastRun.term();
+        check(index > lastRun.index(), "entry %d is added after entry %d", index, lastRun.index());
+        check(term >= lastTerm, "an entry of term %d follows one of term %d", term, lastTerm);
         if (term > lastTerm) {
             firsts.add(new Position(index, term));
         }
@@ -31,7 +33,16 @@ final class TermRuns {
         return firsts.get(runOf(index)).term();
     }
 
+    private long startIndex() {
+        return firsts.get(0).index();
+    }
+
     private int runOf(long index) {
+        check(
+                index >= startIndex(),
+                "the term of entry %d is asked for, but the log starts at %d",
+                index,
+                startIndex());
         int run = firsts.size() - 1;
         while (run > 0 && firsts.get(run).index() > index) {
             run--;
@@ -52,6 +63,7 @@ final class TermRuns {
 
     /** Drops the entries from {@code index} on. */
     void truncateFrom(long index) {
+        check(index > startIndex(), "entry %d is dropped, but the log starts at %d", index, startIndex());
         while (firsts.size() > 1 && firsts.get(firsts.size() - 1).index() >= index) {
             firsts.remove(firsts.size() - 1);
         }

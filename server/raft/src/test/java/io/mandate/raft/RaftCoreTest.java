@@ -1,0 +1,81 @@
+package io.mandate.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.raft.Message.AppendRequest;
+import io.mandate.raft.Message.AppendResponse;
+import io.mandate.raft.Message.VoteResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** One core, given messages that no transcript can produce: very late ones, and those of a member with a bug. */
+class RaftCoreTest {
+    private static final long SECOND = 1_000_000_000;
+
+    private static RaftCore member(long self, long term) {
+        return new RaftCore(
+                RaftOptions.of(SECOND, SECOND / 10, 0),
+                self,
+                new Ballot(term, Ballot.NOBODY),
+                Snapshot.initial(Configuration.ofVoters(1, 2, 3)),
+                List.of(),
+                new SplittableRandom(1),
+                0);
+    }
+
+    /** Member 1 in term 3, which member 3 has elected, and with which it has committed the term's first entry. */
+    private static RaftCore leader() {
+        RaftCore core = member(1, 2);
+        core.advanceTo(core.dueNanos());
+        turn(core);
+        core.receive(new VoteResponse(3, 1, 2, true, true));
+        turn(core);
+        core.receive(new VoteResponse(3, 1, 3, false, true));
+        turn(core);
+        core.receive(new AppendResponse(3, 1, 3, 0, 1, 0, false));
+        turn(core);
+        assertThat(core.status().committedIndex()).isEqualTo(1);
+        return core;
+    }
+
+    private static List<Ready> turn(RaftCore core) {
+        List<Ready> steps = new ArrayList<>();
+        for (Optional<Ready> ready = core.ready(); ready.isPresent(); ready = core.ready()) {
+            steps.add(ready.get());
+            core.persisted(ready.get().number());
+        }
+        return steps;
+    }
+
+    private static AppendRequest heartbeat(long from, long to, long term, long round) {
+        return new AppendRequest(from, to, term, Position.ZERO, List.of(), 0, round);
+    }
+
+    @Test
+    void aSecondLeaderOfOneTermEndsAFollower() {
+        RaftCore follower = member(3, 1);
+        follower.receive(heartbeat(1, 3, 1, 0));
+        assertThatThrownBy(() -> follower.receive(heartbeat(2, 3, 1, 0)))
+                .isInstanceOf(AssertionError.class)
+                .hasMessage("term 1 has a second leader");
+    }
+
+    @Test
+    void anAcknowledgementOfAnEntryThatWasNeverMadeEndsTheLeader() {
+        RaftCore leader = leader();
+        assertThatThrownBy(() -> leader.receive(new AppendResponse(2, 1, 3, 0, 7, 0, false)))
+                .isInstanceOf(AssertionError.class)
+                .hasMessage("a member acknowledges entry 7, but the leader's log ends at 1");
+    }
+
+    @Test
+    void aCallerThatPersistsOutOfOrderIsStopped() {
+        RaftCore leader = leader();
+        assertThatThrownBy(() -> leader.persisted(1)).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> leader.persisted(1_000)).isInstanceOf(AssertionError.class);
+    }
+}
