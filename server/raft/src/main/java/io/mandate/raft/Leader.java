@@ -178,7 +178,10 @@ final class Leader implements Role {
         if (progress == null) {
             return;
         }
-        progress.heard(rejection.round(), core.nowNanos());
+        // A member of an earlier release repeats the round of a request of an earlier term. One that has not begun yet
+        // would confirm reads in advance.
+        long round = rejection.round() <= rounds.round() ? rejection.round() : ReadRounds.NONE;
+        progress.heard(round, core.nowNanos());
         if (progress.isCurrent(rejection)) {
             progress.hasAtMost(rejection.lastPossible().index());
             progress.probe(nextAfter(rejection.lastPossible()));

@@ -123,7 +123,7 @@ public sealed interface Message {
      *
      * @param requestedIndex the index of that entry
      * @param lastPossible the last position at which both logs may be equal
-     * @param round that of the request
+     * @param round that of the request; 0 if the request is of an earlier term, whose rounds were counted separately
      */
     record AppendRejection(long from, long to, long term, long requestedIndex, Position lastPossible, long round)
             implements Message {

@@ -509,8 +509,9 @@ public final class RaftCore {
             boolean preVote = request.purpose() == Purpose.PRE_VOTE;
             send(new VoteResponse(self, request.from(), ballot.term(), preVote, false));
         } else if (message instanceof AppendRequest request) {
+            // The sender may lead the present term by now, and would take the old round for one of this term's.
             send(new AppendRejection(
-                    self, request.from(), ballot.term(), request.previous().index(), log.last(), request.round()));
+                    self, request.from(), ballot.term(), request.previous().index(), log.last(), ReadRounds.NONE));
         }
     }
 

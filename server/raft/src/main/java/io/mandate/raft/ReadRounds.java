@@ -12,6 +12,9 @@ import java.util.function.ObjLongConsumer;
  * meets entries on their way costs no message.
  */
 final class ReadRounds {
+    /** The number before a term's first round. An answer with it confirms no read. */
+    static final long NONE = 0;
+
     /** The latest ticket of each member that waits for the next round. */
     private Map<Long, Long> waiting = new HashMap<>();
 

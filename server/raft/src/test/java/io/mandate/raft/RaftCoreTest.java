@@ -3,6 +3,7 @@ package io.mandate.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
 import io.mandate.raft.Message.VoteResponse;
@@ -77,5 +78,36 @@ class RaftCoreTest {
         RaftCore leader = leader();
         assertThatThrownBy(() -> leader.persisted(1)).isInstanceOf(AssertionError.class);
         assertThatThrownBy(() -> leader.persisted(1_000)).isInstanceOf(AssertionError.class);
+    }
+
+    /** Read rounds are counted anew in each term, so the number in an earlier term's request proves nothing. */
+    @Test
+    void theRefusalOfAnEarlierTermsHeartbeatConfirmsNoRead() {
+        RaftCore other = member(2, 3);
+        other.receive(heartbeat(1, 2, 1, 1));
+        List<Message> refusals = turn(other).get(0).messages();
+        assertThat(refusals).hasSize(1);
+
+        RaftCore leader = leader();
+        leader.requestRead();
+        turn(leader);
+        leader.receive(refusals.get(0));
+        assertTheReadWaitsForAnAnswer(leader);
+    }
+
+    @Test
+    void aRejectionWithARoundThatHasNotBegunConfirmsNoRead() {
+        RaftCore leader = leader();
+        leader.receive(new AppendRejection(2, 1, 3, 0, Position.ZERO, 50));
+        leader.requestRead();
+        assertTheReadWaitsForAnAnswer(leader);
+    }
+
+    private static void assertTheReadWaitsForAnAnswer(RaftCore leader) {
+        assertThat(turn(leader))
+                .as("nobody has answered since the read began")
+                .noneMatch(ready -> ready.reads().isPresent());
+        leader.receive(new AppendResponse(3, 1, 3, 1, 1, 1, false));
+        assertThat(turn(leader)).anyMatch(ready -> ready.reads().isPresent());
     }
 }
