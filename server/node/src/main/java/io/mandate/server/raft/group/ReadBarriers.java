@@ -23,6 +23,9 @@ final class ReadBarriers {
     /** etcd's interval of repeating a ReadIndex request: a read that takes longer counts as slow. */
     private static final long SLOW_NANOS = 500_000_000;
 
+    /** The term of a read that the leader on another node has confirmed. */
+    private static final long NOT_LEADING = 0;
+
     private record Reader(CompletableFuture<Long> done, boolean leadersOnly, long startNanos) {}
 
     /** Readers that wait for an answer, or for the entry at {@code index}. */
@@ -78,7 +81,7 @@ final class ReadBarriers {
         if (!leads && readers.removeIf(ReadBarriers::isRefused) && readers.isEmpty()) {
             return;
         }
-        asked.addLast(new Group(readers, core.requestRead(), 0, 0));
+        asked.addLast(new Group(readers, core.requestRead(), 0, NOT_LEADING));
     }
 
     private static boolean isRefused(Reader reader) {
@@ -113,7 +116,7 @@ final class ReadBarriers {
                 if (nowNanos - reader.startNanos > SLOW_NANOS) {
                     slow.increment();
                 }
-                if (reader.leadersOnly && group.leaderTerm() == 0) {
+                if (reader.leadersOnly && group.leaderTerm() == NOT_LEADING) {
                     reader.done.completeExceptionally(ReplicationException.notLeader());
                 } else {
                     reader.done.complete(group.leaderTerm());
