@@ -18,7 +18,7 @@ public final class TestBatches {
         return QUEUE.proposal(request, RequestCodec.size(request));
     }
 
-    /** @param version the version of the peer protocol that its readers speak */
+    /** A batch for readers that speak a version of the peer protocol. */
     public static RequestBatch of(int version, String... keys) {
         return RequestBatch.of(Stream.of(keys).map(TestBatches::put).toList(), version);
     }
