@@ -336,9 +336,9 @@ class LauncherTest {
                 cat >tools/mvn <<'MVN'
                 #!/bin/sh
                 echo "mvn in $PWD" >&2
-                mkdir -p cli/target/mandate-1/mandate-1
-                cp "${0%/*}/launched" cli/target/mandate-1/mandate-1/mandate
-                touch cli/target/mandate-1.tar.gz
+                echo "[INFO] Building Mandate :: command line 0.1.0-SNAPSHOT     [7/9]"
+                mkdir -p cli/target/launcher/mandate-1/mandate-1
+                cp "${0%/*}/launched" cli/target/launcher/mandate-1/mandate-1/mandate
                 MVN
                 cat >tools/launched <<'LAUNCHED'
                 #!/bin/sh
@@ -357,6 +357,7 @@ class LauncherTest {
         assertThat(outcome.lines()).containsExactly("<status><a b>", "<second>", "<third>");
         assertThat(outcome.err().lines().filter(line -> line.equals("mvn in " + clone)))
                 .hasSize(2);
+        assertThat(outcome.err()).contains("[7/9] command line\n").doesNotContain("[INFO]");
     }
 
     @Test
@@ -364,8 +365,8 @@ class LauncherTest {
         Path clone = Files.createDirectory(directory.resolve("clone"));
         Files.copy(Path.of("..", "mandate"), clone.resolve("mandate"), StandardCopyOption.COPY_ATTRIBUTES);
         ShellScript.Outcome outcome = run("""
-                mkdir -p tools clone/cli/target/mandate-1/mandate-1
-                cp jdk/bin/java clone/cli/target/mandate-1/mandate-1/mandate
+                mkdir -p tools clone/cli/target/launcher/mandate-1/mandate-1
+                cp jdk/bin/java clone/cli/target/launcher/mandate-1/mandate-1/mandate
                 printf '#!/bin/sh\\nexit 7\\n' >tools/mvn
                 chmod +x tools/mvn
                 PATH=$PWD/tools:$PATH clone/mandate status
