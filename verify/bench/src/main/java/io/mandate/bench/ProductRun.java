@@ -1,5 +1,6 @@
 package io.mandate.bench;
 
+import io.grpc.Status;
 import io.mandate.bench.harness.Connections;
 import io.mandate.bench.harness.FirstWrite;
 import io.mandate.bench.harness.HotMethods;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Measures one product once, on new clusters: one for most rows, and one for each row that would disturb others. */
@@ -105,6 +107,7 @@ final class ProductRun {
                 start(target);
             } catch (IllegalStateException e) {
                 progress.say(String.valueOf(e.getMessage()));
+                results.addCrash();
                 Stream.of(cold, measurements)
                         .flatMap(List::stream)
                         .forEach(measurement -> voidAll(measurement, "the cluster did not start"));
@@ -176,6 +179,9 @@ final class ProductRun {
             throw e;
         } catch (Exception e) {
             progress.say(e.toString());
+            if (!(e instanceof TimeoutException) && Status.fromThrowable(e).getCode() == Status.Code.UNKNOWN) {
+                results.addCrash();
+            }
             voidAll(measurement, e.toString().lines().findFirst().orElse(""));
         }
     }

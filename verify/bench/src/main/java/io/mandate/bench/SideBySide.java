@@ -40,7 +40,7 @@ public final class SideBySide implements Callable<Integer> {
     private static final String COMMIT_PROPERTY = "mandate.bench.commit";
 
     private static final String RECORDING = "-XX:StartFlightRecording=settings=profile,filename=";
-    private static final int EXIT_VOID = 1;
+    private static final int EXIT_VOID = 3;
     private static final long COLD_MILLIS = 10_000;
     private static final int PARTITION_MEMBERS = 10;
 
@@ -163,6 +163,9 @@ public final class SideBySide implements Callable<Integer> {
             facts.put("wake-up, microseconds", wakeUpMicros);
             facts.put("tls", Boolean.toString(tls));
             write(JsonReport.render(facts, results));
+            if (results.hasCrashed()) {
+                return CommandLine.ExitCode.SOFTWARE;
+            }
             return results.isVoid() ? EXIT_VOID : CommandLine.ExitCode.OK;
         } finally {
             delete(directory);

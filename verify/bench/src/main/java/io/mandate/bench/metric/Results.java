@@ -16,6 +16,7 @@ public final class Results {
     private final Map<Product, Map<Metric, List<String>>> voids = new EnumMap<>(Product.class);
 
     private final List<Double> othersCores = new ArrayList<>();
+    private boolean crashed;
 
     /** Adds the cores that other processes used during a measurement. */
     public void addOthersCores(double cores) {
@@ -76,6 +77,15 @@ public final class Results {
                 .flatMap(series -> series.values().stream())
                 .allMatch(List::isEmpty);
         return nothing || voidCount() > 0;
+    }
+
+    /** Records that a cluster did not start, or that a measurement threw what no overloaded server explains. */
+    public void addCrash() {
+        crashed = true;
+    }
+
+    public boolean hasCrashed() {
+        return crashed;
     }
 
     private static <T> List<T> series(Map<Product, Map<Metric, List<T>>> all, Product product, Metric metric) {
