@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code target/etcdctl-transcripts}.
  */
 @Tag("servers")
+@Tag("reference-etcd")
 @Timeout(600)
 class SecurityTranscriptTest {
     /** Each line has the name of a certificate, and a command. */

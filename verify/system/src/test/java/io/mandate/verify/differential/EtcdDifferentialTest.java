@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends the same requests to a real etcd and to Mandate, one node each. etcd's answers are the specification. */
 @Tag("servers")
+@Tag("reference-etcd")
 class EtcdDifferentialTest {
     private static final int DIFFERENCES_MAX = 10;
 

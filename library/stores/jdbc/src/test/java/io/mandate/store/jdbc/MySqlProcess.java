@@ -42,15 +42,10 @@ final class MySqlProcess {
         return new MySqlProcess(files, files.file("usr/sbin/mariadbd")).serve(MARIADB_URL, options);
     }
 
-    /** As {@link #startMariaDb()}. The packages may be of a later Debian: they bring their loader and all libraries. */
+    /** As {@link #startMariaDb()}, for an installation with MySQL's own layout. */
     static String startMySql() throws IOException, InterruptedException {
         Unpacked files = new Unpacked(ExternalTool.MYSQL);
-        MySqlProcess server = new MySqlProcess(
-                files,
-                files.libraries() + "/ld-linux-x86-64.so.2",
-                "--library-path",
-                files.libraries(),
-                files.file("usr/sbin/mysqld"));
+        MySqlProcess server = new MySqlProcess(files, files.file("bin/mysqld"));
         server.initialize("--initialize-insecure");
         return server.serve(
                 "jdbc:mysql://127.0.0.1:%d/mandate?user=root&sslMode=DISABLED",
@@ -64,8 +59,9 @@ final class MySqlProcess {
         List<String> command = new ArrayList<>(program);
         command.add("--no-defaults");
         command.add("--user=root");
-        command.add("--basedir=" + files.file("usr"));
-        command.add("--lc-messages-dir=" + files.file("usr/share/mysql"));
+        String base = files.file(Files.isDirectory(Path.of(files.file("usr"))) ? "usr" : ".");
+        command.add("--basedir=" + base);
+        command.add("--lc-messages-dir=" + base + "/share/mysql");
         command.add("--datadir=" + files.directory().resolve("data"));
         command.addAll(Arrays.asList(options));
         return command;

@@ -1,0 +1,18 @@
+name: Servers for tests
+description: Installs a JDK, Maven and the programs of verify/servers/install in a container of Debian 12.
+runs:
+  using: composite
+  steps:
+    - run: |
+        apt-get -qy install --no-install-recommends bzip2 curl maven openjdk-17-jdk-headless xz-utils
+        git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      shell: bash
+    - uses: actions/setup-node@v4
+      with:
+        node-version: 22
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        micromamba-binary-path: /usr/local/bin/micromamba
+        init-shell: none
+    - run: .ci/run install
+      shell: bash
