@@ -35,6 +35,7 @@ class TextsTest {
             "library/stores/kubernetes",
             "library/stores/s3",
             "library/stores/support",
+            "library/stores/support",
             "library/stores/zookeeper",
             "server/node",
             "cli/demo",
