@@ -21,8 +21,6 @@
     <cli.target>${maven.multiModuleProjectDirectory}/cli/target</cli.target>
     <!-- Servers of the fast tests live for seconds, in which the optimising compiler is only in their way. -->
     <server.jvmOptions>-XX:TieredStopAtLevel=1</server.jvmOptions>
-    <!-- The simulations compute for longer: optimised code takes half the time. -->
-    <test.compilerOptions>-XX:+UseSerialGC</test.compilerOptions>
   </properties>
 
   <dependencies>
@@ -238,6 +236,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Thousands of seeds take half the time in optimised code. Some hundred do not repay the compiler. -->
+    <profile>
+      <id>servers</id>
+      <properties>
+        <test.compilerOptions>-XX:+UseSerialGC</test.compilerOptions>
+      </properties>
     </profile>
     <!-- As users run them. -->
     <profile>

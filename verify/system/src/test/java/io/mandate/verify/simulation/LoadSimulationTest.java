@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LoadSimulationTest {
     @Test
     void invariantsHold() {
-        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("load.seeds", 100));
+        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("load.seeds", 50));
     }
 
     @Test

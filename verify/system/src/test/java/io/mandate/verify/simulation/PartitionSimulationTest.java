@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class PartitionSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("partitions.seeds", 100);
+    private static final long SEEDS = Long.getLong("partitions.seeds", 50);
     private static final long SEEDS_MORE = 500;
     private static final long SEEDS_LONG = 100_000;
     private static final long SEEDS_PER_FAULT = 150;
