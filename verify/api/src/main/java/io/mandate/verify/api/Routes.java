@@ -14,6 +14,7 @@ import io.mandate.etcdapi.WatchCreateRequest;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.election.ElectionGrpc;
 import io.mandate.etcdapi.election.LeaderRequest;
+import io.mandate.etcdapi.lock.LockRequest;
 import io.mandate.server.http.GatewayPaths;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -45,14 +46,16 @@ final class Routes {
 
     private static final ByteString ELECTION = ByteString.copyFromUtf8("e");
 
-    /** These would not answer an empty request. */
+    /** An empty request gets no answer from these. A lock would wait behind the campaign with the same empty name. */
     private static final Map<String, Message> REQUESTS = Map.of(
             "etcdserverpb.Watch/Watch",
             WatchRequest.newBuilder()
                     .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ELECTION))
                     .build(),
             ElectionGrpc.getObserveMethod().getFullMethodName(),
-            LeaderRequest.newBuilder().setName(ELECTION).build());
+            LeaderRequest.newBuilder().setName(ELECTION).build(),
+            "v3lockpb.Lock/Lock",
+            LockRequest.newBuilder().setName(ByteString.copyFromUtf8("l")).build());
 
     private Routes() {}
 
