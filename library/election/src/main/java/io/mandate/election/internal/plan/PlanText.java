@@ -48,6 +48,10 @@ final class PlanText {
     private static final String REMEMBERED = "remembered ";
     private static final String OWNERS = "owners ";
     private static final String PREVIOUS_OWNERS = "previous ";
+
+    /** The name that the first release gave to the line of previous owners. It is read, and never written. */
+    private static final String HOMES = "homes ";
+
     private static final String NO_MEMBER = "..";
     private static final String DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
@@ -134,8 +138,9 @@ final class PlanText {
         }
         requireNames(active, remembered);
         int[] owners = indices("owners", lines.next(OWNERS), partitions, active.size());
-        int[] previousOwners = lines.has(PREVIOUS_OWNERS)
-                ? indices("previous owners", lines.next(PREVIOUS_OWNERS), partitions, active.size() + remembered.size())
+        String previous = lines.has(HOMES) ? HOMES : PREVIOUS_OWNERS;
+        int[] previousOwners = lines.has(previous)
+                ? indices("previous owners", lines.next(previous), partitions, active.size() + remembered.size())
                 : filledWithNone(partitions);
         lines.requireEnd();
         return new Plan(active, remembered, owners, previousOwners);

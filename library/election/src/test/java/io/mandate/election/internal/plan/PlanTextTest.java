@@ -31,6 +31,13 @@ class PlanTextTest {
     }
 
     @Test
+    void theLineOfHomesIsReadAsThePreviousOwners() {
+        String plan = "mandate-plan-1\npartitions 2\nmember a\t\t1\nremembered b\nowners AAAA\n";
+
+        assertThat(PlanText.write(PlanText.read(plan + "homes ..AB\n"))).isEqualTo(plan + "previous ..AB\n");
+    }
+
+    @Test
     void theTextMatchesItsJavadoc() {
         Plan plan = Plan.empty(3)
                 .next(TestMembers.of(
