@@ -40,7 +40,7 @@ public final class ClusterNode {
     private static final Duration POLL = Duration.ofMillis(10);
 
     private final String name;
-    private final ServerBinary binary;
+    private volatile ServerBinary binary;
     private final Path directory;
     private final int clientPort;
     private final int peerPort;
@@ -128,6 +128,11 @@ public final class ClusterNode {
     public boolean isRunning() {
         ServerProcess current = process;
         return current != null && current.isAlive();
+    }
+
+    /** The next process of this node runs another program, as after an upgrade. */
+    public void install(ServerBinary other) {
+        binary = other;
     }
 
     /**

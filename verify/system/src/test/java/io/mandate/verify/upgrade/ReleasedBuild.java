@@ -1,0 +1,31 @@
+package io.mandate.verify.upgrade;
+
+import io.mandate.verify.process.ServerBinary;
+import io.mandate.verify.process.ServerKind;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The unpacked distribution of the latest release. */
+record ReleasedBuild(Path home) {
+    private static final String VARIABLE = "MANDATE_RELEASED_HOME";
+
+    static ReleasedBuild find() {
+        String home = System.getenv(VARIABLE);
+        if (home == null || !Files.isExecutable(Path.of(home, "mandate"))) {
+            throw new IllegalStateException(VARIABLE + (home == null ? " is not set" : " is '" + home + "'")
+                    + ", and must name the unpacked distribution of the latest release: verify/servers/install"
+                    + " builds it from the git history");
+        }
+        return new ReleasedBuild(Path.of(home).toAbsolutePath().normalize());
+    }
+
+    ServerBinary server() {
+        return new ServerBinary(
+                ServerKind.MANDATE, List.of(home.resolve("mandate").toString(), "server"));
+    }
+
+    Path jars() {
+        return home.resolve("lib");
+    }
+}

@@ -1,0 +1,5 @@
+/** The latest release and the present build, running beside each other. */
+@NullMarked
+package io.mandate.verify.upgrade;
+
+import org.jspecify.annotations.NullMarked;
