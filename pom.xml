@@ -52,6 +52,7 @@
     <module>cli</module>
     <module>deploy</module>
     <module>verify/api</module>
+    <module>verify/formats</module>
     <module>verify/system</module>
     <module>verify/bench</module>
     <module>verify/docs</module>

@@ -1,0 +1,5 @@
+/** Directories as fixtures. */
+@NullMarked
+package io.mandate.formats.files;
+
+import org.jspecify.annotations.NullMarked;

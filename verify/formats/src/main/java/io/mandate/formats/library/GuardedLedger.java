@@ -1,0 +1,171 @@
+package io.mandate.formats.library;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Guard;
+import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.file.FileDraft;
+import io.mandate.election.guard.file.FileGuard;
+import io.mandate.election.guard.http.Content;
+import io.mandate.election.guard.http.ObjectDraft;
+import io.mandate.election.guard.http.ObjectGuard;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.formats.files.FileTrees;
+import io.mandate.formats.stores.Database;
+import io.mandate.formats.stores.HttpStore;
+import io.mandate.formats.stores.ObjectProtocol;
+import io.mandate.formats.stores.Saved;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+
+/** A text that grows by lines, under one of the guards. */
+public final class GuardedLedger<R> implements AutoCloseable {
+    public static final String ELECTION = "billing/eu wést";
+    public static final long TOKEN = 40;
+
+    /** The operations of a fixture, with their results. Each appends its id to the ledger. */
+    public static final SortedMap<String, String> RESULTS = Collections.unmodifiableSortedMap(
+            new TreeMap<>(Map.of("invoice 1 ü", "paid: 12 €\nthanks", "invoice 2", "")));
+
+    /** The fixtures grow old, and their operations must not be forgotten for it. */
+    private static final Duration RETENTION = Duration.ofDays(3_653);
+
+    /** The guards, and the names of their fixtures. */
+    public enum Kind {
+        FILE("file"),
+        OBJECT("object.json"),
+        H2("h2.sql"),
+        POSTGRESQL("postgresql.sql");
+
+        private final String file;
+
+        Kind(String file) {
+            this.file = file;
+        }
+
+        public Path in(Path fixtures) {
+            return fixtures.resolve(file);
+        }
+    }
+
+    /** Appends a line within a guarded write. */
+    private interface Append<R> {
+        void to(R resource, String line) throws Exception;
+    }
+
+    private final Saved place;
+    private final Guard<R> guard;
+    private final Append<R> append;
+    private final Callable<String> text;
+
+    private GuardedLedger(Saved place, Guard<R> guard, Append<R> append, Callable<String> text) {
+        this.place = place;
+        this.guard = guard;
+        this.append = append;
+        this.text = text;
+    }
+
+    public static void write(Kind kind, Path fixtures, Path scratch) throws Exception {
+        try (GuardedLedger<?> ledger = empty(kind, scratch);
+                Terms terms = new Terms()) {
+            if (ledger.guard instanceof JdbcGuard tables && ledger.place instanceof Database database) {
+                tables.createTables();
+                database.execute(Database.LEDGER);
+            }
+            ledger.append(terms.of(ELECTION, TOKEN - 10), "first");
+            Term term = terms.of(ELECTION, TOKEN);
+            RESULTS.forEach((id, result) -> ledger.once(term, id, result));
+            ledger.place.save(kind.in(fixtures));
+        }
+    }
+
+    /** A copy of a fixture. */
+    public static GuardedLedger<?> open(Kind kind, Path fixtures, Path scratch) throws Exception {
+        GuardedLedger<?> ledger = empty(kind, scratch);
+        ledger.place.load(kind.in(fixtures));
+        return ledger;
+    }
+
+    private static GuardedLedger<?> empty(Kind kind, Path scratch) throws Exception {
+        return switch (kind) {
+            case FILE -> inFile(scratch);
+            case OBJECT -> inObject(new HttpStore(new ObjectProtocol()));
+            case H2 -> inTable(Database.h2());
+            case POSTGRESQL -> inTable(Database.postgresql());
+        };
+    }
+
+    private static GuardedLedger<FileDraft> inFile(Path scratch) throws Exception {
+        FileGuard guard =
+                FileGuard.at(Files.createDirectories(scratch).resolve("ledger")).retention(RETENTION, 100);
+        Saved directory = new Saved() {
+            @Override
+            public void save(Path fixture) throws Exception {
+                FileTrees.copy(scratch, fixture);
+            }
+
+            @Override
+            public void load(Path fixture) throws Exception {
+                FileTrees.copy(fixture, scratch);
+            }
+
+            @Override
+            public void close() {}
+        };
+        return new GuardedLedger<>(
+                directory,
+                guard,
+                (file, line) -> file.write(file.text() + line),
+                () -> guard.read().orElseThrow().text());
+    }
+
+    private static GuardedLedger<ObjectDraft> inObject(HttpStore server) {
+        ObjectGuard guard =
+                ObjectGuard.on(HttpClient.newHttpClient()).build(server.uri().resolve("/ledger"));
+        return new GuardedLedger<>(
+                server,
+                guard,
+                (object, line) -> object.write(Content.utf8(object.content().utf8() + line)),
+                () -> guard.read().orElseThrow().content().utf8());
+    }
+
+    private static GuardedLedger<Connection> inTable(Database database) {
+        JdbcGuard guard = JdbcGuard.on(database.source())
+                .resource("ledger")
+                .retention(RETENTION, 100)
+                .build();
+        return new GuardedLedger<>(database, guard, Database::appendToLedger, database::ledger);
+    }
+
+    public String text() throws Exception {
+        return text.call();
+    }
+
+    public void append(Term term, String line) {
+        guard.update(term, appending(line, ""));
+    }
+
+    public String once(Term term, String operationId, String result) {
+        return guard.once(term, operationId, appending(operationId, result));
+    }
+
+    private GuardedWork<R, String> appending(String line, String result) {
+        return resource -> {
+            append.to(resource, line + "\n");
+            return result;
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        place.close();
+    }
+}

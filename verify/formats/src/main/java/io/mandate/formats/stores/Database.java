@@ -1,0 +1,167 @@
+package io.mandate.formats.stores;
+
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
+import org.jspecify.annotations.Nullable;
+
+/** A database whose tables are saved as SQL: their definitions, as the database reports them, and their rows. */
+public final class Database implements Saved {
+    /** An application's own table, which a guard protects. */
+    public static final String LEDGER =
+            "CREATE TABLE ledger (content VARCHAR(1000) NOT NULL); INSERT INTO ledger VALUES ('')";
+
+    private static final String END = ";\n";
+
+    private final DataSource source;
+    private final String bytesOfText;
+    private final Closeable server;
+
+    private Database(DataSource source, String bytesOfText, Closeable server) {
+        this.source = source;
+        this.bytesOfText = bytesOfText;
+        this.server = server;
+    }
+
+    public static Database h2() throws SQLException {
+        JdbcDataSource source = new JdbcDataSource();
+        source.setURL("jdbc:h2:mem:" + UUID.randomUUID());
+        // The database lives as long as a connection to it.
+        Connection keeper = source.getConnection();
+        return new Database(source, "STRINGTOUTF8(%s)", () -> {
+            try {
+                keeper.close();
+            } catch (SQLException failed) {
+                throw new IOException(failed);
+            }
+        });
+    }
+
+    public static Database postgresql() throws IOException {
+        EmbeddedPostgres server = EmbeddedPostgres.builder()
+                .setServerConfig("fsync", "on")
+                .setServerConfig("synchronous_commit", "on")
+                .setPGStartupWait(Duration.ofMinutes(1))
+                .start();
+        return new Database(server.getPostgresDatabase(), "convert_to(%s, 'UTF8')", server);
+    }
+
+    public DataSource source() {
+        return source;
+    }
+
+    public void execute(String sql) throws SQLException {
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    public static void appendToLedger(Connection connection, String line) throws SQLException {
+        try (PreparedStatement update = connection.prepareStatement("UPDATE ledger SET content = content || ?")) {
+            update.setString(1, line);
+            update.executeUpdate();
+        }
+    }
+
+    public String ledger() throws SQLException {
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT content FROM ledger")) {
+            row.next();
+            return row.getString(1);
+        }
+    }
+
+    @Override
+    public void load(Path fixture) throws IOException, SQLException {
+        execute(Files.readString(fixture));
+    }
+
+    @Override
+    public void save(Path fixture) throws IOException, SQLException {
+        StringBuilder sql = new StringBuilder();
+        try (Connection connection = source.getConnection();
+                ResultSet tables =
+                        connection.getMetaData().getTables(null, connection.getSchema(), "%", new String[] {"TABLE"})) {
+            while (tables.next()) {
+                String table = tables.getString("TABLE_NAME");
+                sql.append(definition(connection, table)).append(END);
+                rows(connection, table).forEach(insert -> sql.append(insert).append(END));
+            }
+        }
+        Files.writeString(fixture, sql);
+    }
+
+    private static String definition(Connection connection, String table) throws SQLException {
+        StringJoiner parts = new StringJoiner(", ", "CREATE TABLE " + table + " (", ")");
+        DatabaseMetaData catalog = connection.getMetaData();
+        try (ResultSet column = catalog.getColumns(null, connection.getSchema(), table, "%")) {
+            while (column.next()) {
+                String type = column.getString("TYPE_NAME");
+                boolean sized = type.equals("varchar") || type.endsWith("VARYING");
+                parts.add(column.getString("COLUMN_NAME") + " " + type
+                        + (sized ? "(" + column.getLong("COLUMN_SIZE") + ")" : "")
+                        + (column.getInt("NULLABLE") == DatabaseMetaData.columnNoNulls ? " NOT NULL" : ""));
+            }
+        }
+        Map<String, List<String>> indexes = new LinkedHashMap<>();
+        try (ResultSet index = catalog.getIndexInfo(null, connection.getSchema(), table, true, false)) {
+            while (index.next()) {
+                indexes.computeIfAbsent(index.getString("INDEX_NAME"), name -> new ArrayList<>())
+                        .add(index.getString("COLUMN_NAME"));
+            }
+        }
+        indexes.entrySet().stream()
+                .map(index -> (index.getKey().matches("PRIMARY_KEY.*|.*_pkey") ? "PRIMARY KEY (" : "UNIQUE (")
+                        + String.join(", ", index.getValue()) + ")")
+                .sorted()
+                .forEach(parts::add);
+        return parts.toString();
+    }
+
+    private List<String> rows(Connection connection, String table) throws SQLException {
+        List<String> inserts = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT * FROM " + table + " ORDER BY 1")) {
+            while (row.next()) {
+                StringJoiner values = new StringJoiner(", ", "INSERT INTO " + table + " VALUES (", ")");
+                for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
+                    values.add(literal(row.getObject(column)));
+                }
+                inserts.add(values.toString());
+            }
+        }
+        return inserts;
+    }
+
+    private String literal(@Nullable Object value) {
+        if (value instanceof byte[] bytes) {
+            return bytesOfText.replace("%s", literal(new String(bytes, StandardCharsets.UTF_8)));
+        }
+        return value instanceof String text ? "'" + text.replace("'", "''") + "'" : String.valueOf(value);
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+    }
+}
