@@ -147,8 +147,7 @@ class RollingUpgradeTest {
     private void awaitProgress(ProcessCluster cluster, int observer) {
         long revision = header(cluster, observer).getRevision();
         int terms = tokens.size();
-        eventually(
-                "writes go on", () -> header(cluster, observer).getRevision() >= revision + WRITES_PER_STEP);
+        eventually("writes go on", () -> header(cluster, observer).getRevision() >= revision + WRITES_PER_STEP);
         eventually("terms go on", () -> tokens.size() >= terms + TERMS_PER_STEP);
     }
 }
