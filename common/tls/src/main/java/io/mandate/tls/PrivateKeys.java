@@ -8,8 +8,10 @@ import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.spec.ECGenParameterSpec;
 import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPrivateKeySpec;
+import java.security.spec.InvalidParameterSpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.util.Base64;
@@ -28,7 +30,7 @@ public final class PrivateKeys {
     /** The tag of the field {@code parameters [0]} (RFC 5915, section 3). */
     private static final byte CURVE_TAG = (byte) 0xa0;
 
-    private static final String CURVE_REMEDY = "use a key on the named curve P-256, P-384 or P-521";
+    private static final byte OID_TAG = 0x06;
 
     private PrivateKeys() {}
 
@@ -82,20 +84,26 @@ public final class PrivateKeys {
         next(key); // The version.
         byte[] secret = next(key);
         return KeyFactory.getInstance("EC")
-                .generatePrivate(new ECPrivateKeySpec(new BigInteger(1, secret), curve(key)));
+                .generatePrivate(new ECPrivateKeySpec(new BigInteger(1, secret), curve(key, secret.length)));
     }
 
-    /** The curve whose OID follows the secret. */
-    private static ECParameterSpec curve(ByteBuffer key) throws GeneralSecurityException {
-        if (!key.hasRemaining() || key.get(key.position()) != CURVE_TAG) {
-            throw new GeneralSecurityException("the EC private key does not name its curve: " + CURVE_REMEDY);
-        }
+    /**
+     * The curve whose OID follows the secret. A key may also have no parameters, or explicit ones, which the JDK cannot
+     * read. Its curve is then the one of TLS whose order is as long as the secret.
+     */
+    private static ECParameterSpec curve(ByteBuffer key, int secretBytes) throws GeneralSecurityException {
+        byte[] parameters = key.hasRemaining() && key.get(key.position()) == CURVE_TAG ? next(key) : new byte[0];
         AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
         try {
-            curve.init(next(key));
-        } catch (IOException unknown) {
+            if (parameters.length > 0 && parameters[0] == OID_TAG) {
+                curve.init(parameters);
+            } else {
+                curve.init(new ECGenParameterSpec("secp" + Math.min(8 * secretBytes, 521) + "r1"));
+            }
+        } catch (IOException | InvalidParameterSpecException unknown) {
             throw new GeneralSecurityException(
-                    "the curve of the EC private key is unknown (" + unknown.getMessage() + "): " + CURVE_REMEDY,
+                    "the curve of the EC private key is unknown (" + unknown.getMessage()
+                            + "): use a key on P-256, P-384 or P-521",
                     unknown);
         }
         return curve.getParameterSpec(ECParameterSpec.class);

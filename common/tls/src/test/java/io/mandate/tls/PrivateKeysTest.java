@@ -49,13 +49,18 @@ class PrivateKeysTest {
         assertThat(key.getS()).isEqualTo(new BigInteger(secret, 16));
     }
 
+    @ParameterizedTest
+    @CsvSource({"32, ''", "48, ''", "32, a0053003020101"})
+    void aKeyThatNamesNoCurveHasTheOneOfItsLength(int secretBytes, String parameters) throws GeneralSecurityException {
+        ECPrivateKey key = (ECPrivateKey) PrivateKeys.parse(sec1("01".repeat(secretBytes), parameters));
+
+        assertThat(key.getParams().getOrder().bitLength()).isEqualTo(8 * secretBytes);
+    }
+
     @Test
-    void aKeyWithoutAKnownCurveIsRefused() {
+    void aKeyOnAnUnknownCurveIsRefused() {
         String secret = "01".repeat(32);
 
-        assertThatThrownBy(() -> PrivateKeys.parse(sec1(secret, "")))
-                .isInstanceOf(GeneralSecurityException.class)
-                .hasMessageContainingAll("does not name its curve", "P-256");
         assertThatThrownBy(() -> PrivateKeys.parse(sec1(secret, der("a0", der("06", "2a0304")))))
                 .isInstanceOf(GeneralSecurityException.class)
                 .hasMessageContainingAll("is unknown", "1.2.3.4", "P-256");
