@@ -19,6 +19,7 @@ import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseKeepAliveRequest;
 import io.mandate.etcdapi.LeaseKeepAliveResponse;
+import io.mandate.etcdapi.MandateMetadata;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.store.etcd.Endpoint;
 import io.mandate.store.etcd.EtcdOptions;
@@ -110,7 +111,7 @@ public final class StoreClient implements AutoCloseable {
 
     /** Names the group in each call. */
     public static ClientInterceptor toGroup(int group) {
-        return attaching("mandate-group", group == 0 ? "" : Integer.toString(group));
+        return attaching(MandateMetadata.GROUP.name(), group == 0 ? "" : Integer.toString(group));
     }
 
     /** Makes members refuse at once what they cannot do without a leader. */

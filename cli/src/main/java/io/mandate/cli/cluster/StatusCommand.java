@@ -1,5 +1,8 @@
 package io.mandate.cli.cluster;
 
+import static io.mandate.etcdapi.MandateMetadata.GROUPS;
+import static io.mandate.etcdapi.MandateMetadata.HELLO;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -40,11 +43,6 @@ import picocli.CommandLine.Option;
 public final class StatusCommand implements Callable<Integer> {
     private static final List<String> HEADINGS =
             List.of("ENDPOINT", "GROUP", "MEMBER", "ROLE", "TERM", "REVISION", "APPLIED", "DATA", "ERRORS");
-
-    private static final Metadata.Key<String> HELLO =
-            Metadata.Key.of("mandate-hello", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> GROUPS =
-            Metadata.Key.of("mandate-groups", Metadata.ASCII_STRING_MARSHALLER);
 
     @Mixin
     private RequestOptions store;

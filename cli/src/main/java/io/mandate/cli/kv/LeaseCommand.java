@@ -1,5 +1,7 @@
 package io.mandate.cli.kv;
 
+import static io.mandate.etcdapi.MandateMetadata.TTL_MILLIS;
+
 import io.grpc.Metadata;
 import io.mandate.cli.client.HexId;
 import io.mandate.cli.client.StoreClient;
@@ -36,8 +38,6 @@ import picocli.CommandLine.Spec;
         addMethodSubcommands = false,
         synopsisSubcommandLabel = "COMMAND")
 public final class LeaseCommand implements Runnable {
-    private static final Metadata.Key<String> TTL_MILLIS =
-            Metadata.Key.of("mandate-lease-ttl-millis", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Mandate's lower bound. */
     private static final long TTL_MILLIS_MIN = 100;

@@ -1,5 +1,7 @@
 package io.mandate.server.etcd;
 
+import static io.mandate.etcdapi.MandateMetadata.GROUP;
+
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -17,8 +19,6 @@ import java.util.Objects;
  * so that a service serves a single group. A stream stays with its group until it ends.
  */
 public final class GroupDispatch<ReqT, RespT> implements ServerCallHandler<ReqT, RespT> {
-    private static final Metadata.Key<String> GROUP =
-            Metadata.Key.of("mandate-group", Metadata.ASCII_STRING_MARSHALLER);
 
     private final List<ServerCallHandler<ReqT, RespT>> handlers;
 

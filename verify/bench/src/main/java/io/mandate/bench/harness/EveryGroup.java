@@ -1,5 +1,7 @@
 package io.mandate.bench.harness;
 
+import static io.mandate.etcdapi.MandateMetadata.GROUP;
+
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -26,8 +28,6 @@ import java.util.concurrent.TimeUnit;
 public final class EveryGroup {
     private static final long RETRY_MILLIS = 5;
     private static final long ATTEMPT_MILLIS_MAX = 1_000;
-    private static final Metadata.Key<String> GROUP =
-            Metadata.Key.of("mandate-group", Metadata.ASCII_STRING_MARSHALLER);
     private static final Executor LATER =
             CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
 

@@ -1,5 +1,7 @@
 package io.mandate.verify.process;
 
+import static io.mandate.etcdapi.MandateMetadata.GROUP;
+
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -32,9 +34,6 @@ public final class ClusterNode {
      * watch of the whole history.
      */
     private static final int INBOUND_BYTES_MAX = 256 << 20;
-
-    private static final Metadata.Key<String> GROUP =
-            Metadata.Key.of("mandate-group", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final int HEALTH_TIMEOUT_MILLIS = 2_000;
     private static final Duration POLL = Duration.ofMillis(10);

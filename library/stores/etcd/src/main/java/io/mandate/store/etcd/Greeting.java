@@ -10,6 +10,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.ClusterGrpc;
+import io.mandate.etcdapi.MandateMetadata;
 import io.mandate.etcdapi.MemberListRequest;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -101,8 +102,8 @@ final class Greeting {
     }
 
     private int groupsOf(@Nullable Metadata answered, int group) {
-        if (answered != null && answered.containsKey(StoreMetadata.HELLO)) {
-            String count = answered.get(StoreMetadata.GROUPS);
+        if (answered != null && answered.containsKey(MandateMetadata.HELLO)) {
+            String count = answered.get(MandateMetadata.GROUPS);
             return count == null ? 1 : Integer.parseInt(count);
         }
         if (group != 0) {

@@ -1,17 +1,17 @@
 package io.mandate.store.etcd;
 
+import static io.mandate.etcdapi.MandateMetadata.GROUP;
+import static io.mandate.etcdapi.MandateMetadata.HELLO;
+import static io.mandate.etcdapi.MandateMetadata.REQUEST_ID;
+import static io.mandate.etcdapi.MandateMetadata.TTL_MILLIS;
+
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 
 /** The metadata of requests. An etcd ignores those of Mandate. */
 final class StoreMetadata {
-    static final Metadata.Key<String> HELLO = key("mandate-hello");
-    static final Metadata.Key<String> GROUPS = key("mandate-groups");
-    private static final Metadata.Key<String> GROUP = key("mandate-group");
     private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
-    private static final Metadata.Key<String> REQUEST_ID = key("mandate-request-id");
-    private static final Metadata.Key<String> TTL_MILLIS = key("mandate-lease-ttl-millis");
 
     private StoreMetadata() {}
 

@@ -1,5 +1,10 @@
 package io.mandate.server.etcd.call;
 
+import static io.mandate.etcdapi.MandateMetadata.GROUPS;
+import static io.mandate.etcdapi.MandateMetadata.HELLO;
+import static io.mandate.etcdapi.MandateMetadata.REQUEST_ID;
+import static io.mandate.etcdapi.MandateMetadata.TTL_MILLIS;
+
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -35,10 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestMetadata implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
-    private static final Metadata.Key<String> REQUEST_ID = key("mandate-request-id");
-    private static final Metadata.Key<String> TTL_MILLIS = key("mandate-lease-ttl-millis");
-    private static final Metadata.Key<String> HELLO = key("mandate-hello");
-    private static final Metadata.Key<String> GROUPS = key("mandate-groups");
     private static final Pattern REQUEST_ID_FORM = Pattern.compile("([0-9a-f]{1,16})/([1-9][0-9]{0,17})");
 
     /** The shortest time to live: it must cover renewals at every third of it, and a failover of the store. */

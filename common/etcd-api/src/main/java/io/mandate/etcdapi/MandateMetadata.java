@@ -1,0 +1,27 @@
+package io.mandate.etcdapi;
+
+import io.grpc.Metadata;
+
+/** The keys of the gRPC metadata that Mandate adds to etcd's API. An etcd ignores them. */
+public final class MandateMetadata {
+    /** In a request: the number of the Raft group that it is for, in decimal digits. Without it, group 0. */
+    public static final Metadata.Key<String> GROUP = key("mandate-group");
+
+    /** In a request, it asks whether the server is a Mandate, which answers with this key and {@link #GROUPS}. */
+    public static final Metadata.Key<String> HELLO = key("mandate-hello");
+
+    /** In the answer to {@link #HELLO}: how many groups the store has. */
+    public static final Metadata.Key<String> GROUPS = key("mandate-groups");
+
+    /** In a write: a lease in hexadecimal, a slash and a sequence number, by which a repetition is recognised. */
+    public static final Metadata.Key<String> REQUEST_ID = key("mandate-request-id");
+
+    /** In the grant of a lease: its TTL in milliseconds, where etcd's message has only whole seconds. */
+    public static final Metadata.Key<String> TTL_MILLIS = key("mandate-lease-ttl-millis");
+
+    private MandateMetadata() {}
+
+    private static Metadata.Key<String> key(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+}
