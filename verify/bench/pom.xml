@@ -63,8 +63,8 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- For verify/bench/elections: the stores that do not come with the command, what their servers need, and the other
-      libraries. In the scope of tests, so that verify/bench/run and the nodes that it starts have none of them. -->
+    <!-- For verify/bench/elections: the stores that do not come with the command, what their servers need, and the
+      other libraries. In the scope of tests, so that verify/bench/run and its nodes have none of them. -->
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-store-dynamodb</artifactId>

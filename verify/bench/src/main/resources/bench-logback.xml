@@ -1,5 +1,5 @@
-<!-- Of the load generator only, named by verify/bench/run: a logback.xml here would be found by the servers too, which share
-  the class path. -->
+<!-- Of the load generator only, named by verify/bench/run: a logback.xml here would be found by the servers too,
+  which share the class path. -->
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

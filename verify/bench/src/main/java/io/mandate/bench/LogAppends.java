@@ -17,7 +17,8 @@ import org.HdrHistogram.Histogram;
  * them under load. Prints their number per second, and their latency.
  *
  * <pre>
- * java -cp "verify/bench/target/classes:$(cat verify/bench/target/class-path)" io.mandate.bench.LogAppends [DIRECTORY [SECONDS]]
+ * cd verify/bench
+ * java -cp "target/classes:$(cat target/class-path)" io.mandate.bench.LogAppends [DIRECTORY [SECONDS]]
  * </pre>
  */
 final class LogAppends {

@@ -47,9 +47,9 @@ public final class TimedLocks {
     /**
      * The locks of one kind in a store, which the caller closes. Sends no request.
      *
-     * @param kind names the integration: up to 32 lower-case letters, digits and hyphens that end with "lock",
-     *     such as {@code shedlock}. With a slash it begins the keys of the locks and the elections of their terms, so
-     *     hold no other election below it
+     * @param kind names the integration: up to 32 lower-case letters, digits and hyphens that end with "lock", such as
+     *     {@code shedlock}. With a slash it begins the keys of the locks and the elections of their terms, so hold no
+     *     other election below it
      * @param holder names this process in the store and in terms: printable text of 1 to 256 bytes of UTF-8
      * @param clock the wall clock that the ends of locks refer to
      * @param retryTimeout for how long an operation is tried again while the store fails: zero to a day

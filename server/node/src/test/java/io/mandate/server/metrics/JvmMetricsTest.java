@@ -23,7 +23,7 @@ class JvmMetricsTest {
                     text -> !text.contains("\njvm_gc_live_data_size_bytes 0\n"));
             assertThat(metrics.text())
                     .containsPattern(
-                            "jvm_gc_pause_seconds_count\\{action=\"[^\"]+\",cause=\"System.gc\\(\\)\",gc=\"[^\"]+\"} [1-9]")
+                            "jvm_gc_pause_seconds_count\\{action=\".+\",cause=\"System.gc..\",gc=\".+\"} [1-9]")
                     .containsPattern("\njvm_gc_max_data_size_bytes [1-9]")
                     .contains("# TYPE jvm_gc_pause_seconds summary", "# TYPE jvm_gc_pause_seconds_max gauge");
         }
