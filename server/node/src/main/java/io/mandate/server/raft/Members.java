@@ -146,7 +146,11 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
         removed.forEach(out::putLong);
     }
 
-    /** @throws IllegalArgumentException if there are no members */
+    /**
+     * Reads the members from their bytes.
+     *
+     * @throws IllegalArgumentException if there are no members
+     */
     public static Members read(ByteBuffer in) {
         try {
             long version = in.getLong();
