@@ -92,7 +92,10 @@ public final class CommandedCandidate {
                 campaign.thenApply(leads -> true)
                         .completeOnTimeout(false, 2 * TTL.toSeconds(), TimeUnit.SECONDS)
                         .get();
-            case "release" -> String.valueOf(campaign.get().release().get());
+            case "release" -> {
+                campaign.get().release().get();
+                yield "";
+            }
             case "leader" -> election.leader().get().orElseThrow().token();
             case "candidates" -> election.candidates().get();
             case "history" ->
