@@ -1,7 +1,6 @@
 package io.mandate.server.migration;
 
 import io.mandate.server.migration.OldSegment.Item;
-import io.mandate.server.migration.OldSegment.Type;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -112,7 +111,7 @@ final class OldLog implements Closeable {
             OldSegment segment = segments.get(number);
             int offset = replayHead(segment, number == 0);
             Item item = segment.at(offset);
-            for (; item != null && item.type() != Type.SEAL; item = segment.at(offset)) {
+            for (; item != null && item.type() != OldSegment.Type.SEAL; item = segment.at(offset)) {
                 replay(item, new Place(segment, offset));
                 offset = item.end();
             }
@@ -136,13 +135,13 @@ final class OldLog implements Closeable {
     /** The head of the oldest file says where the groups stand; the others must agree. Returns the offset after it. */
     private int replayHead(OldSegment segment, boolean oldest) throws IOException {
         Item head = segment.at(0);
-        if (head == null || head.type() != Type.SEGMENT || head.group() != VERSION) {
+        if (head == null || head.type() != OldSegment.Type.SEGMENT || head.group() != VERSION) {
             throw segment.damaged(0, "the head of a log of version " + VERSION);
         }
         int offset = head.end();
         for (int count = head.payload().getInt(0); count > 0; count--) {
             Item state = segment.at(offset);
-            if (state == null || state.type() != Type.GROUP) {
+            if (state == null || state.type() != OldSegment.Type.GROUP) {
                 throw segment.damaged(offset, "the state of a group");
             }
             Group group = groupOf(state, new Place(segment, offset));

@@ -87,7 +87,11 @@ public record MemberRequest(Kind kind, long id, String peerUrl, UUID disk, boole
                 .array();
     }
 
-    /** @throws IllegalArgumentException if there is no request */
+    /**
+     * Reads a request from its bytes.
+     *
+     * @throws IllegalArgumentException if there is no request
+     */
     public static MemberRequest decode(ByteBuffer in) {
         try {
             Kind kind = Kind.ofCode(in.get());

@@ -2,9 +2,6 @@ package io.mandate.election.internal.plan;
 
 import io.mandate.election.internal.plan.Plan.ActiveMember;
 import io.mandate.election.store.LeaseStore;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,7 +15,6 @@ import java.util.regex.Pattern;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
-import java.util.zip.InflaterInputStream;
 
 /**
  * A plan as text.
@@ -150,11 +146,15 @@ final class PlanText {
     static int partitionsOf(String text) {
         String plain = text;
         if (text.startsWith(COMPRESSED)) {
-            try (InputStream expanding = new InflaterInputStream(
-                    new ByteArrayInputStream(Base64.getDecoder().decode(text.substring(COMPRESSED.length()))))) {
-                plain = new String(expanding.readNBytes(HEAD_BYTES), StandardCharsets.UTF_8);
-            } catch (IOException | IllegalArgumentException foreign) {
+            Inflater inflater = new Inflater();
+            try {
+                inflater.setInput(Base64.getDecoder().decode(text.substring(COMPRESSED.length())));
+                byte[] bytes = new byte[HEAD_BYTES];
+                plain = new String(bytes, 0, inflater.inflate(bytes), StandardCharsets.UTF_8);
+            } catch (DataFormatException | IllegalArgumentException foreign) {
                 return 0;
+            } finally {
+                inflater.end();
             }
         }
         Matcher head = HEAD.matcher(plain);

@@ -86,7 +86,11 @@ public final class EntryCodec {
         Members.of(configuration).write(bytes);
     }
 
-    /** @throws UnreadableBatchException if there is no configuration */
+    /**
+     * Reads a configuration from its bytes.
+     *
+     * @throws UnreadableBatchException if there is no configuration
+     */
     public static Configuration readConfiguration(ByteBuffer bytes) {
         int voters = bytes.remaining() < 2 ? -1 : bytes.get();
         int learners = bytes.hasRemaining() ? bytes.get() : -1;

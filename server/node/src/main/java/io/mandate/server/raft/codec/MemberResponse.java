@@ -32,7 +32,11 @@ public record MemberResponse(long clusterId, Members members) {
                 .array();
     }
 
-    /** @throws ReplicationException if the change failed, or the response cannot be read */
+    /**
+     * Reads the response to a change that has succeeded.
+     *
+     * @throws ReplicationException if the change failed, or the response cannot be read
+     */
     public static MemberResponse decode(byte[] response) {
         ByteBuffer bytes = ByteBuffer.wrap(response);
         try {

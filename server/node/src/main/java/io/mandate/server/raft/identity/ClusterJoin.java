@@ -52,7 +52,11 @@ public final class ClusterJoin {
                     .array();
         }
 
-        /** @throws IllegalArgumentException if there is no request */
+        /**
+         * Reads a request from its bytes.
+         *
+         * @throws IllegalArgumentException if there is no request
+         */
         public static Request decode(ByteBuffer in) {
             if (in.remaining() < Short.BYTES) {
                 throw new IllegalArgumentException("a request to join that ends too early");
