@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class StoreProcess implements AutoCloseable {
     /** Below the ports that the kernel gives to outgoing connections, which could take one while a server restarts. */
-    private static final int PORT_MIN = 22_000;
+    private static final int PORT_MIN = 27_000;
 
     private static final int PORT_MAX = 31_999;
 
@@ -59,7 +59,7 @@ public final class StoreProcess implements AutoCloseable {
     }
 
     /**
-     * A port of the loopback interface on which nothing listens now. It is returned again only after 10,000 others were
+     * A port of the loopback interface on which nothing listens now. It is returned again only after 5,000 others were
      * tried, so several can be picked before their servers start.
      */
     public static int freePort() throws IOException {

@@ -2,27 +2,46 @@ package io.mandate.server;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Free loopback ports for nodes in tests and demonstrations.
  *
  * <p>The kernel picks port 0 from its ephemeral range, so that until a node listens there, and while it restarts, any
- * outgoing connection of the machine may take the port. These ports are below that range, and chosen at random, so that
- * concurrent processes rarely choose the same. Stateless.
+ * outgoing connection of the machine may take the port. These ports are below that range.
+ *
+ * <p>Nobody listens on a port between its choice and the node's start, so it must not be chosen again meanwhile. A
+ * process therefore reserves blocks of ports, by keeping the first port of each bound until it ends, and hands out the
+ * others in turn. Thread-safe.
  */
 public final class FreePorts {
     /** Below are well-known ports and, from 12000 on, those that Mandate's multi-process tests use. */
     private static final int FIRST = 22_000;
 
-    /** The default ephemeral range of Linux begins at 32768. */
-    private static final int END = 32_000;
+    /** The test kit's ports begin here, and the default ephemeral range of Linux at 32768. */
+    private static final int END = 27_000;
 
-    /** Attempts for each port. */
-    private static final int ATTEMPTS_PER_PORT = 100;
+    private static final int BLOCK_PORTS = 25;
+    private static final int BLOCKS = (END - FIRST) / BLOCK_PORTS;
+
+    /** A process that has reserved so many ports hands out the earliest again, and leaves the rest to others. */
+    private static final int RESERVED_PORTS_MAX = 400;
+
+    /** Only keeps the sockets from being collected, which would close them. */
+    @SuppressWarnings("ModifiedButNotUsed")
+    private static final List<Socket> RESERVATIONS = new ArrayList<>();
+
+    private static final List<Integer> RESERVED = new ArrayList<>();
+
+    /** The index in {@link #RESERVED} of the next port. */
+    private static int next;
 
     private FreePorts() {}
 
@@ -37,33 +56,56 @@ public final class FreePorts {
      * @param count 1 to 1000
      * @throws IOException if fewer were found
      */
-    public static List<Integer> find(int count) throws IOException {
+    public static synchronized List<Integer> find(int count) throws IOException {
         if (count < 1 || count > 1_000) {
             throw new IllegalArgumentException(count + " ports are not between 1 and 1000");
         }
-        SplittableRandom random = new SplittableRandom();
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int attempts = 0; sockets.size() < count; attempts++) {
-                if (attempts == ATTEMPTS_PER_PORT * count) {
+        Set<Integer> found = new LinkedHashSet<>();
+        int passedOver = 0;
+        while (found.size() < count) {
+            boolean allTried = passedOver >= RESERVED.size();
+            if (next == RESERVED.size()) {
+                boolean grown = (allTried || RESERVED.size() < RESERVED_PORTS_MAX) && reserveBlock();
+                if (!grown && allTried) {
                     throw new IOException("no " + count + " ports between " + FIRST + " and " + (END - 1)
                             + " are free on loopback: see what listens there");
                 }
-                bind(random.nextInt(FIRST, END), sockets);
+                next = grown ? next : 0;
             }
-            return sockets.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
+            int port = RESERVED.get(next++);
+            passedOver = isFree(port) && found.add(port) ? 0 : passedOver + 1;
         }
+        return List.copyOf(found);
     }
 
-    private static void bind(int port, List<ServerSocket> sockets) {
+    private static boolean reserveBlock() throws IOException {
+        int begin = ThreadLocalRandom.current().nextInt(BLOCKS);
+        for (int i = 0; i < BLOCKS; i++) {
+            int first = FIRST + (begin + i) % BLOCKS * BLOCK_PORTS;
+            // It does not listen, so it accepts nothing.
+            Socket reservation = new Socket();
+            try {
+                reservation.setReuseAddress(false);
+                reservation.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), first));
+            } catch (IOException taken) {
+                reservation.close();
+                continue;
+            }
+            RESERVATIONS.add(reservation);
+            for (int port = first + 1; port < first + BLOCK_PORTS; port++) {
+                RESERVED.add(port);
+            }
+            return true;
+        }
+        return false;
+    }
+
+    private static boolean isFree(int port) {
         try {
-            sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+            new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+            return true;
         } catch (IOException taken) {
-            // The port is in use: the caller tries another.
+            return false;
         }
     }
 }

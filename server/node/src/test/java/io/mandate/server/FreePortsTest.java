@@ -6,12 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FreePortsTest {
+    /** A node's two ports are chosen before it listens on either. */
+    @Test
+    void aPortIsNotHandedOutAgainSoon() throws IOException {
+        List<Integer> ports = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            ports.add(FreePorts.one());
+        }
+        assertThat(ports).doesNotHaveDuplicates();
+    }
+
     @Test
     void portsAreDistinctAndBelowTheEphemeralRange() throws IOException {
         List<Integer> ports = FreePorts.find(300);
