@@ -57,7 +57,7 @@ public final class MemberFlags {
         return directory;
     }
 
-    /** @param listenPeerUrl null for a member that is not started now */
+    /** The cluster that the flags name; {@code listenPeerUrl} is null for a member that is not started now. */
     public InitialCluster toCluster(@Nullable URI listenPeerUrl) {
         requireName();
         URI advertised = initialAdvertisePeerUrls == null

@@ -36,7 +36,7 @@ public final class SupervisedCommand {
         ASKED
     }
 
-    /** @param exitCode the command's own; above 128 if a signal ended it */
+    /** How the command ended, with its own exit code, which is above 128 if a signal ended it. */
     public record Result(End end, int exitCode) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SupervisedCommand.class);

@@ -22,8 +22,9 @@ class LinksTest {
     private static final Pattern CODE_FILE =
             Pattern.compile("(.*/)?[^./]+|.*\\.(java|kt|xml|js|vue|json|ya?ml|sh|proto|properties|service|toml)");
 
-    /** These make up pages, to test what happens to them. */
-    private static final List<String> MAKE_UP_PATHS = List.of("docs/site/test/site.test.js", "verify/docs/");
+    /** These make up pages, to test what happens to them, or name the pages of an earlier release. */
+    private static final List<String> OTHER_PATHS =
+            List.of("docs/site/test/site.test.js", "verify/docs/", "verify/api/examples/");
 
     @Test
     void everyLinkAndAnchorLeadsSomewhere() {
@@ -34,7 +35,7 @@ class LinksTest {
     void everyPathBelowDocsThatCodeNamesExists() {
         Stream<Passage> code = Project.FILES.stream()
                 .filter(CODE_FILE.asMatchPredicate())
-                .filter(file -> MAKE_UP_PATHS.stream().noneMatch(file::startsWith))
+                .filter(file -> OTHER_PATHS.stream().noneMatch(file::startsWith))
                 .map(file -> new Passage(file, 1, Project.read(file)));
 
         assertThat(missingPaths(Stream.concat(code, Project.MANUAL.stream().flatMap(Page::code))))

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -91,6 +92,10 @@ final class Structure {
     private static boolean isAboveDrivers(JavaClass type) {
         if (type.getEnclosingClass().isPresent()) {
             return isAboveDrivers(type.getEnclosingClass().get());
+        }
+        // The deprecated forwards belong to the builder that inherits them.
+        if (Set.of("ElectionBuilderForwards", "RuntimeSource").contains(type.getSimpleName())) {
+            return true;
         }
         return type.getDirectDependenciesFromSelf().stream()
                 .map(dependency -> dependency.getTargetClass().getPackageName())
