@@ -14,7 +14,7 @@ updates:
       # The last one that runs on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
   - package-ecosystem: npm
-    directory: /site
+    directory: /docs/site
     schedule:
       interval: monthly
   - package-ecosystem: github-actions

@@ -8,7 +8,7 @@ const SOURCES = 'src/main/java'
 const CLASS_PATH = 'target/javadoc-class-path'
 
 /** Public, though the rest of its module is not (UPGRADING.md). */
-const EXPERIMENTAL = new Map([['server', ['io.mandate.server']]])
+const PARTLY_PUBLIC = new Map([['server/node', ['io.mandate.server']]])
 
 function modulesBelow(project, parent) {
     return [...read(project, parent, 'pom.xml').matchAll(/<module>(.+?)<\/module>/g)]
@@ -17,7 +17,7 @@ function modulesBelow(project, parent) {
 }
 
 function publicPackages(project, module) {
-    if (EXPERIMENTAL.has(module)) return (name) => EXPERIMENTAL.get(module).includes(name)
+    if (PARTLY_PUBLIC.has(module)) return (name) => PARTLY_PUBLIC.get(module).includes(name)
     if (/<(maven.deploy.skip|api.unstable)>true/.test(read(project, module, 'pom.xml'))) return () => false
     const descriptor = join(project, module, SOURCES, 'module-info.java')
     return existsSync(descriptor)
