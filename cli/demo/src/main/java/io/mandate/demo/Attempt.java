@@ -2,15 +2,13 @@ package io.mandate.demo;
 
 import java.time.Duration;
 
-/**
- * One run of a scene. If a busy machine cannot renew a term in time, the scene starts again with a longer time to live.
- */
+/** One run of a scene. If a busy machine cannot renew a term in time, the scene starts again with a longer TTL. */
 record Attempt(int number, Duration ttl) {
     /** A part of the demo, which may run more than once. */
     @FunctionalInterface
     interface Scene {
         /**
-         * Runs the scene, with the names and the time to live of this attempt.
+         * Runs the scene, with the names and the TTL of this attempt.
          *
          * @throws TermLostException if it should run again
          */
@@ -29,13 +27,13 @@ record Attempt(int number, Duration ttl) {
     /** Each attempt starts new processes, which takes longest on the machines where attempts fail. */
     private static final int TTL_FACTOR = 4;
 
-    /** Whenever the store changes its own leader, all leases last another time to live. */
+    /** Whenever the store changes its own leader, all leases last another TTL. */
     private static final Duration TTL_MAX = Duration.ofSeconds(16);
 
     /**
      * Runs a scene until no term is lost in it.
      *
-     * @param ttlMin the shortest time to live that the store offers
+     * @param ttlMin the shortest TTL that the store offers
      */
     static void until(Duration ttlMin, Scene scene, Retry retry) throws Exception {
         Attempt attempt = new Attempt(1, ttlMin.compareTo(TTL_FIRST) < 0 ? TTL_FIRST : ttlMin);

@@ -45,7 +45,7 @@ final class DemoStore {
     }
 
     /**
-     * The shortest time to live of the leases in a store that the demo has not started.
+     * The shortest TTL of the leases in a store that the demo has not started.
      *
      * @throws UnusableAddressException if there is no such kind of store
      * @throws StoreException if the store does not answer

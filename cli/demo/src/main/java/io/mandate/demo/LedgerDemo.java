@@ -82,7 +82,7 @@ final class LedgerDemo {
         }
     }
 
-    /** An outage of the store that is shorter than the time to live costs no term. */
+    /** An outage of the store that is shorter than the TTL costs no term. */
     private void storeLosesItsLeader(Candidates candidates, Candidates.Leader leader, Duration ttl) throws Exception {
         int node = storeLeader();
         nodes.kill(node);

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * How many requests an election sends while nothing happens. {@code EmulatedLeasesCostTest} counts them for stores
- * without leases: 3.6 a second with 3 candidates and a time to live of 2 s, 8.7 with 10.
+ * without leases: 3.6 a second with 3 candidates and a TTL of 2 s, 8.7 with 10.
  */
 final class RequestEstimate {
     private static final double RENEWALS_PER_TTL = 3;

@@ -51,7 +51,7 @@ public final class LeaseCommand implements Runnable {
                 spec.commandLine(), "Name a command: mandate lease grant | keep-alive | ttl | revoke | list");
     }
 
-    /** Requests a time to live in milliseconds: Mandate's extension, which etcd ignores. */
+    /** Requests a TTL in milliseconds: Mandate's extension, which etcd ignores. */
     private static Metadata ttlMillis(long ttlMillis) {
         Metadata metadata = new Metadata();
         metadata.put(TTL_MILLIS, Long.toString(ttlMillis));

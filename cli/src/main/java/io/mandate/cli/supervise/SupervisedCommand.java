@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A command that runs under a term and ends before the term, with all the processes that it started. It gets SIGTERM
- * when less than a third of the time to live remains, which timely renewals prevent, and SIGKILL when a tenth remains.
- * Processes that are left when the command has exited by itself are ended in the same way.
+ * when less than a third of the TTL remains, which timely renewals prevent, and SIGKILL when a tenth remains. Processes
+ * that are left when the command has exited by itself are ended in the same way.
  *
  * <p>If this process is killed, at least the time between these two remains of the term, and the command may take that
  * long to end. Confined to one thread, which must live as long as the command.

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A candidate ends its term by its own clock, before the store does. A paused process does not check its clock:
  * {@linkplain io.mandate.election.guard guards} refuse what it writes when it wakes.
  *
- * <p>All elections of a process on one store and with one time to live share a lease and the thread that renews it, and
- * nothing else. A candidate that loses its term campaigns again by itself until its work is done. Thread-safe.
+ * <p>All elections of a process on one store and with one TTL share a lease and the thread that renews it, and nothing
+ * else. A candidate that loses its term campaigns again by itself until its work is done. Thread-safe.
  */
 public final class Election extends ElectionForwards implements AutoCloseable {
     private final ElectionDriver driver;

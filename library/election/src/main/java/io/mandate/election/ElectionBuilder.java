@@ -49,9 +49,8 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     }
 
     /**
-     * The time to live of the lease: how long a dead leader may go unnoticed. 100 ms to a day, but not less than the
-     * store supports; 5 s by default. With a short one, a short disturbance ends the term, for instance a garbage
-     * collection.
+     * The TTL of the lease: how long a dead leader may go unnoticed. 100 ms to a day, but not less than the store
+     * supports; 5 s by default. With a short one, a short disturbance ends the term, for instance a garbage collection.
      */
     public ElectionBuilder ttl(Duration ttl) {
         this.ttl = Objects.requireNonNull(ttl, "ttl");

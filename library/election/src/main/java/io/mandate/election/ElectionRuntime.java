@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * runtime.close();
  * }</pre>
  *
- * <p>Elections of one runtime share a lease if they have the same store and time to live. Thread-safe.
+ * <p>Elections of one runtime share a lease if they have the same store and TTL. Thread-safe.
  */
 public final class ElectionRuntime implements AutoCloseable {
     static {

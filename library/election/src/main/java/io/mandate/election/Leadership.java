@@ -20,8 +20,8 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * Releases the term, and completes when the next candidate may lead: at once, or a time to live later at most if
-     * the store cannot be reached.
+     * Releases the term, and completes when the next candidate may lead: at once, or a TTL later at most if the store
+     * cannot be reached.
      */
     public CompletableFuture<Void> release() {
         return holding.release();

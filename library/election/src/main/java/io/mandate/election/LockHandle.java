@@ -27,8 +27,8 @@ public final class LockHandle implements AutoCloseable {
     }
 
     /**
-     * Unlocks, and completes when the next may acquire the lock: at once, or a time to live later at most if the store
-     * cannot be reached. While a reentrant lock has other open handles, this closes its own and completes at once.
+     * Unlocks, and completes when the next may acquire the lock: at once, or a TTL later at most if the store cannot be
+     * reached. While a reentrant lock has other open handles, this closes its own and completes at once.
      */
     public CompletableFuture<Void> unlock() {
         return holding.release();

@@ -154,13 +154,13 @@ abstract class ConformanceConnections {
                 .toList();
     }
 
-    /** The shortest time to live that gives a reliable test. */
+    /** The shortest TTL that gives a reliable test. */
     long ttlMillis() {
         long reliable = Math.max(TTL_MILLIS_MIN, TTL_LATENCIES * latencyMillis);
         return roundUp(Math.max(reliable, store.guarantees().ttlMillisMin()));
     }
 
-    /** The time to live of a lease that outlives the test. */
+    /** The TTL of a lease that outlives the test. */
     long longTtlMillis() {
         return roundUp(Math.max(LONG_TTL_MILLIS, store.guarantees().ttlMillisMin()));
     }

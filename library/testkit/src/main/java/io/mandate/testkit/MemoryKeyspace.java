@@ -177,7 +177,7 @@ final class MemoryKeyspace {
         }
     }
 
-    /** @param latenessNanos how long after its time to live it ends, unless it is renewed */
+    /** @param latenessNanos how long after its TTL it ends, unless it is renewed */
     LeaseGrant grant(long ttlMillis, long latenessNanos, long nowNanos) {
         expire(nowNanos);
         if (leases.size() >= LEASES_MAX) {

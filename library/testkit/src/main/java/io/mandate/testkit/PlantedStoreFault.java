@@ -18,7 +18,7 @@ public enum PlantedStoreFault {
     ENDED_LEASES_TAKEN,
     /** Delete ignores when the key was created. */
     CREATION_IGNORED,
-    /** Leases end after half of their time to live. */
+    /** Leases end after half of their TTL. */
     LEASES_END_EARLY,
     /** Leases never expire. */
     LEASES_NEVER_END,

@@ -77,8 +77,8 @@ public final class SimulatedStore extends PlantingForwards {
     }
 
     /**
-     * Makes the store unavailable for a time. Afterwards all leases have at least their full time to live again,
-     * because the store may have missed renewals.
+     * Makes the store unavailable for a time. Afterwards all leases have at least their full TTL again, because the
+     * store may have missed renewals.
      */
     public void goAway(Duration duration) {
         awayUntilNanos = Math.max(awayUntilNanos, time.nanos() + duration.toNanos());

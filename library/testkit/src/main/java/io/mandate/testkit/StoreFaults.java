@@ -9,7 +9,7 @@ package io.mandate.testkit;
  * @param lateness which requests take effect late
  * @param watchCallsLost the fraction of watch notifications that are lost
  * @param timeoutNanos after which a client gives up a request; half of the failures arrive sooner
- * @param expiryNanosMax how long after its time to live a lease may end
+ * @param expiryNanosMax how long after its TTL a lease may end
  */
 public record StoreFaults(
         Latency latency, Loss loss, Lateness lateness, double watchCallsLost, long timeoutNanos, long expiryNanosMax) {

@@ -135,8 +135,8 @@ public final class PartitionedWorkload {
     }
 
     /**
-     * The time to live of the member's lease: 100 ms to a day, within the bounds of the store. The default is 5 s. A
-     * dead member's partitions have new owners after this time and the rebalance delay.
+     * The TTL of the member's lease: 100 ms to a day, within the bounds of the store. The default is 5 s. A dead
+     * member's partitions have new owners after this time and the rebalance delay.
      */
     public PartitionedWorkload ttl(Duration timeToLive) {
         this.ttl = Objects.requireNonNull(timeToLive, "timeToLive");

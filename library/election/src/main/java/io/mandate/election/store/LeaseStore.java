@@ -70,16 +70,16 @@ public interface LeaseStore extends AutoCloseable {
     CompletionStage<LeaseGrant> grant(long ttlMillis);
 
     /**
-     * Renews a lease for its whole time to live, counted from a moment between call and answer.
+     * Renews a lease for its whole TTL, counted from a moment between call and answer.
      *
-     * @return the time to live in milliseconds; empty if there is no such lease, and then there never will be
+     * @return the TTL in milliseconds; empty if there is no such lease, and then there never will be
      */
     CompletionStage<Optional<Long>> renew(long leaseId);
 
     /**
      * As {@link #renew}, for a lease whose holder leads nothing, and waits. If renewals are expensive, the store may
-     * keep such a lease for longer than its time to live, and write nothing now; then it notices later that the holder
-     * has died, and the holder, that its lease was revoked.
+     * keep such a lease for longer than its TTL, and write nothing now; then it notices later that the holder has died,
+     * and the holder, that its lease was revoked.
      */
     default CompletionStage<Optional<Long>> renewStandby(long leaseId) {
         return renew(leaseId);

@@ -77,7 +77,7 @@ public final class RequestLimits {
         }
     }
 
-    /** Checks the time to live of a new lease against the guarantees of the store. */
+    /** Checks the TTL of a new lease against the guarantees of the store. */
     public static void requireTtl(long ttlMillis, StoreGuarantees guarantees) {
         if (ttlMillis < guarantees.ttlMillisMin() || ttlMillis > TTL_MILLIS_MAX) {
             throw new IllegalArgumentException("a time to live of " + ttlMillis + " ms is not between "

@@ -5,8 +5,8 @@ package io.mandate.election.store;
  *
  * @param store its name in messages, for instance {@code "etcd at 10.0.0.1:2379"}
  * @param expiry what ends a lease that is not renewed
- * @param ttlMillisMin the shortest time to live
- * @param ttlMillisStep times to live are multiples of this: 1,000 if the store counts whole seconds
+ * @param ttlMillisMin the shortest TTL
+ * @param ttlMillisStep TTLs are multiples of this: 1,000 if the store counts whole seconds
  * @param creationsGrow whether {@link Entry#creation} always grows, also across deletes, restarts and failover, as
  *     fencing tokens must
  * @param watches whether {@link LeaseStore#watch} reports changes; otherwise candidates poll more often
@@ -17,14 +17,14 @@ public record StoreGuarantees(
     public enum Expiry {
         /** The store, by its own clock. */
         STORE,
-        /** A client that has seen no renewal for the time to live, by its own monotonic clock. */
+        /** A client that has seen no renewal for the TTL, by its own monotonic clock. */
         OBSERVER,
         /** Nothing: a dead leader would lead for ever. */
         NOBODY
     }
 
     /**
-     * Returns if an election is safe with this time to live.
+     * Returns if an election is safe with this TTL.
      *
      * @throws IllegalArgumentException if not; names the store, what it cannot do, and a remedy
      */

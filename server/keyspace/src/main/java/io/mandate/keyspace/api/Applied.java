@@ -16,7 +16,7 @@ public record Applied(Outcome outcome, List<Event> events, List<LeaseChange> lea
         long leaseId();
     }
 
-    /** A lease was granted; the leader must expire it when its time to live has passed without a renewal. */
+    /** A lease was granted; the leader must expire it when its TTL has passed without a renewal. */
     public record LeaseStarted(Lease lease) implements LeaseChange {
         @Override
         public long leaseId() {

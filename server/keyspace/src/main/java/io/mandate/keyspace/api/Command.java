@@ -89,9 +89,9 @@ public sealed interface Command
     }
 
     /**
-     * Ends leases whose time to live has passed; the keys of each lease are deleted at a revision of their own. The
-     * command is refused if it is applied in another term than {@code leaderTerm}, in which a leader proposed it. A
-     * lease whose grant index differs is skipped.
+     * Ends leases whose TTL has passed; the keys of each lease are deleted at a revision of their own. The command is
+     * refused if it is applied in another term than {@code leaderTerm}, in which a leader proposed it. A lease whose
+     * grant index differs is skipped.
      */
     record LeaseExpire(long leaderTerm, List<Expiry> expiries) implements Command {
         public LeaseExpire {

@@ -109,7 +109,7 @@ public final class ApplyMeters {
         return leasesExpired.sum();
     }
 
-    /** The times to live that were granted, in seconds. */
+    /** The TTLs that were granted, in seconds. */
     public Histogram leaseSeconds() {
         return leaseSeconds;
     }

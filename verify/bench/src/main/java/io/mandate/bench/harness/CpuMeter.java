@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Reads the processor time of all nodes of a cluster, of this JVM, and of all processes of the machine, in seconds, and
- * the context switches of the nodes. Thread-safe.
+ * Reads the CPU time of all nodes of a cluster, of this JVM, and of all processes of the machine, in seconds, and the
+ * context switches of the nodes. Thread-safe.
  */
 public final class CpuMeter {
     private static final Path MACHINE = Path.of("/proc/stat");
@@ -79,7 +79,7 @@ public final class CpuMeter {
                     switches - earlier.switches);
         }
 
-        /** Processor time of all other processes. The clocks are coarse, so the difference can be negative. */
+        /** CPU time of all other processes. The clocks are coarse, so the difference can be negative. */
         double others() {
             return Math.max(0, machine - servers - client);
         }

@@ -14,7 +14,7 @@ import jdk.jfr.consumer.RecordedFrame;
 import jdk.jfr.consumer.RecordedStackTrace;
 import jdk.jfr.consumer.RecordingFile;
 
-/** The methods in which a recorded JVM spent its processor time: samples by the method on top of the stack. */
+/** The methods in which a recorded JVM spent its CPU time: samples by the method on top of the stack. */
 public final class HotMethods {
     private static final String SAMPLE_EVENT = "jdk.ExecutionSample";
     private static final int LINES_MAX = 25;

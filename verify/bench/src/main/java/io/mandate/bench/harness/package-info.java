@@ -1,4 +1,4 @@
-/** The means of measurement: load in closed loops, and meters of processor time and memory. */
+/** The means of measurement: load in closed loops, and meters of CPU time and memory. */
 @NullMarked
 package io.mandate.bench.harness;
 

@@ -8,7 +8,7 @@ import io.mandate.bench.metric.Metrics;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Processor time of nodes without clients. */
+/** CPU time of nodes without clients. */
 public final class IdleMeasurement implements Measurement {
     /** Measurement that the previous load left behind (flushes, collections, closed streams) is not idling. */
     public static final long REST_MILLIS = 3_000;

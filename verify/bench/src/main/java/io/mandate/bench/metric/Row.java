@@ -28,7 +28,7 @@ public enum Row {
     FANOUT,
     /** Keep-alives at the leader and through followers. */
     RENEW,
-    /** Processor time of nodes without clients. */
+    /** CPU time of nodes without clients. */
     IDLE,
     /** Lease grants. */
     GRANT,

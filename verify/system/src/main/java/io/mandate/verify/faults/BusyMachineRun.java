@@ -109,7 +109,7 @@ public final class BusyMachineRun {
                 .orElseThrow();
     }
 
-    /** Processes that use all the processor time they get. */
+    /** Processes that use all the CPU time they get. */
     private record BusyLoops(List<Process> processes) implements AutoCloseable {
         static BusyLoops start(int count) {
             List<Process> started = new ArrayList<>();

@@ -195,7 +195,7 @@ public final class ServerProcess implements AutoCloseable {
         throw new IllegalStateException(name + " has no " + field + " because it is ending");
     }
 
-    /** Processor time, user and system, since the start, in seconds. */
+    /** CPU time, user and system, since the start, in seconds. */
     public double cpuSeconds() {
         String stat = procFile("stat");
         // The second field is the program's name in parentheses, which can contain blanks. utime and stime are fields

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Leases that the hosts emulate on records. The operator's clock stands still, so he ends no lease by himself. */
 final class HostLeases implements SimulatedLeases {
-    /** Six times the time to live of the hosts' leases, which last five if their holder waits. */
+    /** Six times the TTL of the hosts' leases, which last five if their holder waits. */
     private static final Duration EXPIRY_MAX = ElectionSimulation.TTL.multipliedBy(6);
 
     private static final Duration LOOK = ElectionSimulation.TTL.dividedBy(2);

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Makes a holder count its deadline from the answer to a renewal. The session counts from when it sent the request, so
- * each time to live is reported longer by the time that the answer took.
+ * each TTL is reported longer by the time that the answer took.
  */
 final class MiscountedRenewals extends ForwardingStore {
     private final Scheduler clocks;

@@ -66,7 +66,7 @@ public final class JdbcGuardBuilder {
     /**
      * On PostgreSQL: the database ends a guarded transaction whose process has sent nothing for so long, and the
      * successor gets the row. 100 ms to a day. Choose more than the work ever computes between two statements; about
-     * the time to live of the lease is good. On other databases this setting makes writes fail; the guide names theirs.
+     * the TTL of the lease is good. On other databases this setting makes writes fail; the guide names theirs.
      */
     public JdbcGuardBuilder idleTransactionTimeout(Duration timeout) {
         this.idleTransactionTimeout = timeout;

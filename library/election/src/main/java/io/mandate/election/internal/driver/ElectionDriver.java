@@ -78,8 +78,8 @@ public final class ElectionDriver {
     }
 
     /**
-     * With a watch, polls are a fallback. Without one, a candidate polls twice in a time to live, so that a hand-over
-     * takes no longer than a failover.
+     * With a watch, polls are a fallback. Without one, a candidate polls twice in a TTL, so that a hand-over takes no
+     * longer than a failover.
      */
     private static long pollNanos(long ttlMillis, boolean watches) {
         long millis = watches ? Math.max(2_000, Math.min(30_000, 5 * ttlMillis)) : Math.min(5_000, ttlMillis / 2);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Owns what the elections of a runtime share: the loops, the threads for users' code, and the shutdown hook. At the end
- * it closes all elections, so that the next leaders start at once and not a time to live later. Thread-safe.
+ * it closes all elections, so that the next leaders start at once and not a TTL later. Thread-safe.
  */
 public final class RuntimeDriver {
     /** Kubernetes kills a process 30 s after it has asked it to end. */

@@ -143,7 +143,7 @@ final class StoreLoop {
         lastTerm = scheduler.now();
     }
 
-    /** For a time to live after a term the next one is expected, as of a lock that is taken again and again. */
+    /** For a TTL after a term the next one is expected, as of a lock that is taken again and again. */
     private boolean isWaiting() {
         return terms == 0 && scheduler.now().nanosSince(lastTerm) > options.ttlMillis() * NANOS_PER_MILLI;
     }

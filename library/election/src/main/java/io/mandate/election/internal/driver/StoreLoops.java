@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The loops of one runtime: one for each store and time to live, for as long as an election uses it. Thread-safe. */
+/** The loops of one runtime: one for each store and TTL, for as long as an election uses it. Thread-safe. */
 final class StoreLoops {
     /** Stores are compared by identity: two clients of one cluster are two stores. */
     private record Key(int storeIdentity, LeaseStore store, SessionOptions options) {

@@ -5,14 +5,14 @@ import io.mandate.election.internal.time.Moment;
 /**
  * When the holder must assume that its lease has ended: never later than the store ends it.
  *
- * <p>The store counts the time to live from the arrival of the request. The holder counts from before it sent the
- * request, and subtracts the drift bound, because its clock may be slower than the store's. (C. Gray, D. Cheriton:
- * Leases. SOSP 1989, §2.)
+ * <p>The store counts the TTL from the arrival of the request. The holder counts from before it sent the request, and
+ * subtracts the drift bound, because its clock may be slower than the store's. (C. Gray, D. Cheriton: Leases. SOSP
+ * 1989, §2.)
  *
  * <p>The deadline has passed when it has passed by either clock. The monotonic clock may stand still while the machine
  * is suspended; the wall clock goes on. If the wall clock is set forward, the term ends too early. If it is set back,
  * the monotonic clock still counts. Neither clock helps if a machine is suspended and its wall clock is set back by the
- * same time, both within one time to live: guards must refuse its writes.
+ * same time, both within one TTL: guards must refuse its writes.
  *
  * @param onMonotonicNanos by the monotonic clock
  * @param onWallNanos by the wall clock

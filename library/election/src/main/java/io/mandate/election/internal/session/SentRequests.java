@@ -13,7 +13,7 @@ import java.util.TreeMap;
 record SentRequests(Map<Long, Moment> sentByAttempt) {
     static final SentRequests NONE = new SentRequests(Map.of());
 
-    /** Requests in one time to live. */
+    /** Requests in one TTL. */
     private static final int REMEMBERED_MAX = 8;
 
     SentRequests {

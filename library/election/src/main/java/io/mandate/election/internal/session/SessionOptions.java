@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The settings of a session.
  *
- * @param ttlMillis the requested time to live; {@value #TTL_MILLIS_MIN} to {@value #TTL_MILLIS_MAX}
+ * @param ttlMillis the requested TTL; {@value #TTL_MILLIS_MIN} to {@value #TTL_MILLIS_MAX}
  * @param driftBound how much slower this machine's clocks may run than the store's, as a fraction from 0 to
  *     {@value #DRIFT_BOUND_MAX}; see {@link Deadline}
  */
@@ -33,7 +33,7 @@ public record SessionOptions(long ttlMillis, double driftBound) {
         }
     }
 
-    /** Options with the time to live in whole milliseconds, rounded down. Refuses as the constructor does. */
+    /** Options with the TTL in whole milliseconds, rounded down. Refuses as the constructor does. */
     public static SessionOptions of(Duration ttl, double driftBound) {
         if (ttl.isNegative() || ttl.compareTo(Duration.ofMillis(TTL_MILLIS_MAX)) > 0) {
             throw ttlOutOfBounds(ttl.toString());
@@ -56,14 +56,12 @@ public record SessionOptions(long ttlMillis, double driftBound) {
         return ttlMillis * 1_000_000 / 3;
     }
 
-    /**
-     * A holder renews after a third of the time to live at most, so one that has not run for half of it was suspended.
-     */
+    /** A holder renews after a third of the TTL at most, so one that has not run for half of it was suspended. */
     public long standstillNanos() {
         return ttlMillis * 1_000_000 / 2;
     }
 
-    /** The time after which a request without an answer is sent again: several fit into one time to live. */
+    /** The time after which a request without an answer is sent again: several fit into one TTL. */
     long answerNanosMax() {
         return ttlMillis * 1_000_000 / 4;
     }

@@ -9,7 +9,7 @@ package io.mandate.election.store.records;
  *     leader could get the fencing token of an earlier one
  * @param recordBytesMax longest content of a record, in bytes of UTF-8: at least 70,000, to hold a value of 65,536
  * @param readAllMax most records of one {@link CasStore#readAll}
- * @param ttlMillisMin the shortest time to live of a lease: several times as long as a write takes
+ * @param ttlMillisMin the shortest TTL of a lease: several times as long as a write takes
  * @param pollMillisMin the shortest pause between two polls, for stores whose requests cost money; 0 for none
  * @param watches whether {@link CasStore#watch} reports changes; otherwise records are polled
  */

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * key created before them. So every lease is observed by one other client, and not by all. The client that finds a
  * lease ended removes its key, which the others see.
  *
- * <p>A record is polled often after it has changed, and then less and less, down to half the observed lease's time to
- * live. If the store itself watches, only leases are polled.
+ * <p>A record is polled often after it has changed, and then less and less, down to half the observed lease's TTL. If
+ * the store itself watches, only leases are polled.
  */
 final class KeyWatches implements Keys.Listener {
     /** The longest pause: a resignation is not noticed later, however long leases last. */

@@ -4,8 +4,8 @@ package io.mandate.election.store.records;
  * A lease in a record that others may use after it.
  *
  * @param leaseId distinguishes the leases of one record: grows from one to the next
- * @param ttlMillis the time to live that was asked for
- * @param lastsMillis how long the lease lasts after this write: the time to live, or longer for a holder that waits
+ * @param ttlMillis the TTL that was asked for
+ * @param lastsMillis how long the lease lasts after this write: the TTL, or longer for a holder that waits
  * @param renewals only so that each renewal writes something else
  * @param lives false for what is left of a lease that has ended
  * @param writtenAtMillis since 1970 by the holder's wall clock, when it sent this write; 0 if it has not said so. Only

@@ -22,9 +22,9 @@ import java.util.random.RandomGenerator;
  * The leases of {@link EmulatedLeases}, each in a record of its own. The holder renews a lease by writing the record;
  * other clients end the lease when they have seen the record unchanged for long enough. Confined to the loop.
  *
- * <p>Why no lease ends too early: an observer receives a version after it was written. From then on it counts the time
- * to live and the drift bound by its own monotonic clock. It ends the lease by compare-and-set on that version, so a
- * concurrent renewal and this end exclude each other. No clock is compared with that of another machine.
+ * <p>Why no lease ends too early: an observer receives a version after it was written. From then on it counts the TTL
+ * and the drift bound by its own monotonic clock. It ends the lease by compare-and-set on that version, so a concurrent
+ * renewal and this end exclude each other. No clock is compared with that of another machine.
  *
  * <p>Why an ended lease never lives again: records are reused and not deleted, and a lease id consists of the record's
  * number and the count of its earlier leases. A late renewal writes at a version that has been replaced. It reads the
@@ -32,13 +32,13 @@ import java.util.random.RandomGenerator;
  * once, and the number of records does not grow with the number of past leases.
  *
  * <p>A holder that waits for others renews seldom: its record says that the lease lasts {@value #STANDBY_TTLS} times
- * its time to live, and observers keep to it.
+ * its TTL, and observers keep to it.
  */
 final class Leases {
     /** Most leases at a time: one for each process that uses the store. Part of the format. */
     static final int LEASES_MAX = 16_384;
 
-    /** How many times its time to live the lease of a waiting holder lasts. */
+    /** How many times its TTL the lease of a waiting holder lasts. */
     static final int STANDBY_TTLS = 5;
 
     /** New leases are searched for among this many records, and then among twice as many, and so on. */
@@ -315,7 +315,7 @@ final class Leases {
      * Renews a lease.
      *
      * @param standby whether the holder only waits for others: then a renewal writes nothing as long as the last one
-     *     lasts for the time to live
+     *     lasts for the TTL
      */
     CompletableFuture<Optional<Long>> renew(long leaseId, boolean standby) {
         Optional<Held> last = heldHere(leaseId);

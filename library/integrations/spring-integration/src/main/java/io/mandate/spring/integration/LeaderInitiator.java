@@ -33,8 +33,7 @@ public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPu
     /**
      * An initiator for the election that has the name of the candidate's role.
      *
-     * @param builder describes store and time to live, as {@code Election.on(store)}; it belongs to the initiator from
-     *     now on
+     * @param builder describes store and TTL, as {@code Election.on(store)}; it belongs to the initiator from now on
      */
     public LeaderInitiator(ElectionBuilder builder, Candidate candidate) {
         this.builder =

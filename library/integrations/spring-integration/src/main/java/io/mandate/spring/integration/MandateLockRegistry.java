@@ -31,7 +31,7 @@ public final class MandateLockRegistry implements LockRegistry, AutoCloseable {
     /**
      * A registry whose locks exclude those with the same region and key.
      *
-     * @param builders describes store and time to live, as {@code () -> Election.on(store)}
+     * @param builders describes store and TTL, as {@code () -> Election.on(store)}
      * @param region what the names of the locks begin with: as the name of an election, and up to 127 bytes
      */
     public MandateLockRegistry(Supplier<ElectionBuilder> builders, String region) {

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * @param endpoint the address of the account's blobs, such as {@code https://account.blob.core.windows.net}
  * @param credential proves that this process may use the container
  * @param timeout after which a request fails; 100 ms to 60 s
- * @param pollPauseMin the shortest pause between two looks at a record that may change; 0 to 60 s. Half a time to live
- *     or less, or a dead leader is replaced later. Reads cost money
+ * @param pollPauseMin the shortest pause between two looks at a record that may change; 0 to 60 s. Half a TTL or less,
+ *     or a dead leader is replaced later. Reads cost money
  */
 public record AzureBlobOptions(
         String account,

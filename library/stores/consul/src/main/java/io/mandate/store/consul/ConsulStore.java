@@ -14,8 +14,8 @@ import java.net.URI;
  * }
  * }</pre>
  *
- * <p>Leases last a second or more. They are no sessions of Consul, whose time to live is ten seconds or more, and which
- * end after twice that time.
+ * <p>Leases last a second or more. They are no sessions of Consul, whose TTL is ten seconds or more, and which end
+ * after twice that time.
  */
 public final class ConsulStore {
     private ConsulStore() {}

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * @param table its name: 3 to 255 letters, digits, dots, hyphens and underscores
  * @param createsTable whether the first request creates the table if it is missing, billed by request
  * @param timeout after which a request fails; 100 ms to 60 s
- * @param pollPauseMin the shortest pause between two looks at a record that may change; 0 to 60 s. Half a time to live
- *     or less, or a dead leader is replaced later. Reads cost money
+ * @param pollPauseMin the shortest pause between two looks at a record that may change; 0 to 60 s. Half a TTL or less,
+ *     or a dead leader is replaced later. Reads cost money
  */
 public record DynamoDbOptions(String table, boolean createsTable, Duration timeout, Duration pollPauseMin) {
     /** Long enough for a new connection with TLS. */

@@ -79,8 +79,8 @@ public final class EtcdStore implements LeaseStore {
     private final int groups;
     private final long timeoutMillis;
     /**
-     * The times to live granted here: answers to renewals have whole seconds, rounded up, which would promise too much.
-     * Leases are renewed by the connection that granted them.
+     * The TTLs granted here: answers to renewals have whole seconds, rounded up, which would promise too much. Leases
+     * are renewed by the connection that granted them.
      */
     private final Map<Long, Long> ttlMillisByLease = new ConcurrentHashMap<>();
 

@@ -32,10 +32,7 @@ final class Login {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final long LOGIN_SECONDS_MAX = 10;
 
-    /**
-     * A simple token lasts while it is used, but on the other members only for their time to live: 5 minutes by
-     * default.
-     */
+    /** A simple token lasts while it is used, but on the other members only for their TTL: 5 minutes by default. */
     private static final long RENEW_MILLIS_MAX = 120_000;
 
     /** Between logins that nobody waits for, and after a refused one. */

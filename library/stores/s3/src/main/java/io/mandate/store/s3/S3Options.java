@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
  * @param prefix what the keys of the objects begin with, without the slash after it: letters, digits, and {@code . _ -
  *     /}
  * @param timeout after which a request fails; 100 ms to 60 s
- * @param pollPauseMin the shortest pause between two looks at a record that may change; 0 to 60 s. Half a time to live
- *     or less, or a dead leader is replaced later. Reads cost money
+ * @param pollPauseMin the shortest pause between two looks at a record that may change; 0 to 60 s. Half a TTL or less,
+ *     or a dead leader is replaced later. Reads cost money
  */
 public record S3Options(String bucket, String prefix, Duration timeout, Duration pollPauseMin) {
     /** What the keys of the objects begin with. */

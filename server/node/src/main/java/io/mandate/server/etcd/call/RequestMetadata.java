@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code token} or {@code authorization} (etcd): see {@link Credentials}.
  *   <li>{@code mandate-request-id: LEASE/SEQUENCE}: apply this command once, however often it is sent; the lease, in
  *       hexadecimal, is the client session.
- *   <li>{@code mandate-lease-ttl-millis: N}: the time to live of a granted lease in milliseconds, instead of the
- *       request's seconds.
+ *   <li>{@code mandate-lease-ttl-millis: N}: the TTL of a granted lease in milliseconds, instead of the request's
+ *       seconds.
  *   <li>{@code mandate-hello: anything}: the response's metadata have {@code mandate-hello: mandate}, by which a client
  *       can tell this server from an etcd, and {@code mandate-groups: N}, the number of groups. (The call's group is
  *       read by {@link GroupDispatch}.)
@@ -42,7 +42,7 @@ public final class RequestMetadata implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
     private static final Pattern REQUEST_ID_FORM = Pattern.compile("([0-9a-f]{1,16})/([1-9][0-9]{0,17})");
 
-    /** The shortest time to live: it must cover renewals at every third of it, and a failover of the store. */
+    /** The shortest TTL: it must cover renewals at every third of it, and a failover of the store. */
     static final long TTL_MILLIS_MIN = 100;
 
     private static final Context.Key<Boolean> REQUIRES_LEADER = Context.key("requires-leader");

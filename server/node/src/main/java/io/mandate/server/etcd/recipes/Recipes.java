@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Recipes {
-    /** The time to live of a lease that is granted for a caller without one: etcd's. */
+    /** The TTL of a lease that is granted for a caller without one: etcd's. */
     private static final long LEASE_MILLIS = 60_000;
 
     private final Replica replica;

@@ -26,7 +26,7 @@ import org.springframework.core.env.Environment;
  *
  * @param election Name of the default election. Defaults to 'spring.application.name'.
  * @param candidate Name of this instance, for people. Defaults to the host's name and the process' id.
- * @param ttl Time to live of the lease: how long a dead leader may go unnoticed.
+ * @param ttl TTL of the lease: how long a dead leader may go unnoticed.
  * @param drainTimeout How long jobs, calls and beans may take to finish in a hand-over. Keep it below
  *     'spring.lifecycle.timeout-per-shutdown-phase'.
  * @param priority Priority of this instance, 0 to 100. A leader hands over to a candidate with a higher one.
@@ -43,7 +43,7 @@ public record MandateProperties(
     /**
      * What differs in one election.
      *
-     * @param ttl Time to live of the lease.
+     * @param ttl TTL of the lease.
      * @param drainTimeout How long work may take to finish in a hand-over.
      * @param priority Priority of this instance, 0 to 100.
      */
