@@ -47,6 +47,8 @@ public final class RecordsFixture {
                     runtime,
                     "crashed",
                     Duration.ofMillis(store.guarantees().ttlMillisMin())));
+            // A grant may take the record of an ended lease, so only the last one to end is certain to remain.
+            await(store.revoke(await(store.grant(LONG_TTL.toMillis())).leaseId()));
             server.content().save(kind.in(fixtures));
         }
     }
