@@ -8,7 +8,7 @@ import java.util.List;
 
 /** The unpacked distribution of the latest release. */
 record ReleasedBuild(Path home) {
-    private static final String VARIABLE = "MANDATE_RELEASED_HOME";
+    private static final String VARIABLE = "RELEASED_MANDATE_HOME";
 
     static ReleasedBuild find() {
         String home = System.getenv(VARIABLE);
