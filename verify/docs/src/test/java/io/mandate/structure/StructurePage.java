@@ -8,7 +8,7 @@ final class StructurePage {
             # Structure
 
             `./dev structure` draws this page from the compiled classes, and a test compares the two.
-            [ARCHITECTURE.md](../ARCHITECTURE.md) says what each part is for.
+            [ARCHITECTURE.md](../../ARCHITECTURE.md) says what each part is for.
 
             An arrow points from a part to one that it uses. Where a longer way leads to the same part, the direct arrow
             is left out. A dotted arrow runs back: it closes a cycle. `types` are those classes of `io.mandate.election`
