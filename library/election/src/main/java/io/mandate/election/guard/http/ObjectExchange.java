@@ -34,6 +34,10 @@ final class ObjectExchange {
                 Thread.currentThread().interrupt();
                 throw unknown;
             }
+            // The wait for a reply that is there already ignores an interrupt. Stop while nothing has been written.
+            if (Thread.currentThread().isInterrupted() && operation.givenUp().isEmpty() && Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             step = operation.next(reply, System.nanoTime());
         }
         return ((Step.Done<R>) step).result();

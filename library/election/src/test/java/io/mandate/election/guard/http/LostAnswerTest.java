@@ -6,6 +6,7 @@ import static io.mandate.election.guard.http.ConditionalObjectServer.appliedButS
 import static io.mandate.election.guard.http.ConditionalObjectServer.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
@@ -321,6 +322,22 @@ class LostAnswerTest {
                 .hasMessageContaining("nothing was written");
         assertThat(Thread.interrupted()).isTrue();
         assertThat(server.puts).hasValue(1);
+    }
+
+    /** A signer that fails is the one reply that is certain to be there before the writer waits for it. */
+    @Test
+    void anInterruptIsNoticedAlsoIfTheReplyToTheReadIsThereAtOnce() {
+        ObjectGuard unsigned = ObjectGuard.on(client)
+                .signer((request, body) -> {
+                    throw new IllegalStateException("no credentials");
+                })
+                .build(uri);
+        Thread.currentThread().interrupt();
+
+        Throwable failure = catchThrowable(() -> unsigned.update(term, ObjectGuardTest::plusOne));
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(failure).hasMessageContaining("nothing was written").hasCauseInstanceOf(InterruptedException.class);
     }
 
     @Test
