@@ -85,10 +85,26 @@ public final class SupervisedCommand {
         return ttl.toNanos() / 10;
     }
 
+    /** On a thread of its own: {@link Process#onExit} needs the common pool, which has one thread on two cores. */
+    private static void whenExited(Process command, Runnable task) {
+        Thread waiter = new Thread(
+                () -> {
+                    try {
+                        command.waitFor();
+                        task.run();
+                    } catch (InterruptedException stopped) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "mandate-command");
+        waiter.setDaemon(true);
+        waiter.start();
+    }
+
     /** Returns when the command has ended or must be stopped. */
     private static End await(Process command, Term term, long stopNanos) throws InterruptedException {
         BlockingQueue<End> signals = new LinkedBlockingQueue<>();
-        command.onExit().thenRun(() -> signals.add(End.EXITED));
+        whenExited(command, () -> signals.add(End.EXITED));
         term.resignRequested().thenRun(() -> signals.add(End.ASKED));
         term.ended().thenRun(() -> signals.add(End.TERM_OVER));
         while (true) {
