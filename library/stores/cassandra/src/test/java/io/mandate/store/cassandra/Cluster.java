@@ -37,6 +37,12 @@ final class Cluster implements AutoCloseable {
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration DEFINITION = Duration.ofSeconds(30);
 
+    /** Cassandra 5.0 needs the security manager, which JDK 24 has removed: on a later JDK, name the java of JDK 17. */
+    private static final String JAVA = System.getenv()
+            .getOrDefault(
+                    "CASSANDRA_JAVA_BIN",
+                    ProcessHandle.current().info().command().orElse("java"));
+
     /** What Cassandra opens in its own file {@code jvm17-server.options}. */
     private static final String OPENED = "java.io java.lang java.lang.module java.lang.reflect java.math java.nio"
             + " java.util java.util.concurrent java.util.concurrent.atomic jdk.internal.loader jdk.internal.math"
@@ -131,7 +137,7 @@ final class Cluster implements AutoCloseable {
         Path log = Files.writeString(directory.resolve("logback.xml"), LOG);
         return Stream.of(
                         Stream.of(
-                                ProcessHandle.current().info().command().orElse("java"),
+                                JAVA,
                                 "-Xmx256m",
                                 "-XX:TieredStopAtLevel=1",
                                 "-XX:+UseSerialGC",
