@@ -1,5 +1,7 @@
 package io.mandate.verify.clients;
 
+import static io.mandate.testkit.Eventually.eventually;
+
 import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.Member;
@@ -349,9 +351,15 @@ final class EtcdctlScript {
         run("member", "list");
     }
 
-    /** Adds a member, whose id then has a name in the transcript; returns the id. */
+    /**
+     * Adds a member, whose id then has a name in the transcript; returns the id. etcd refuses that until its members
+     * have been connected for five seconds, and a fast machine gets here sooner.
+     */
     private String addMember(String... arguments) {
-        Etcdctl.Output output = etcdctl.run(NO_STDIN, List.of(arguments));
+        Etcdctl.Output output = eventually(
+                "a healthy cluster",
+                () -> etcdctl.run(NO_STDIN, List.of(arguments)),
+                answer -> !answer.stderr().contains("unhealthy cluster"));
         Matcher added = ADDED.matcher(output.stdout());
         if (!added.find()) {
             throw new IllegalStateException("no member was added: " + output);
