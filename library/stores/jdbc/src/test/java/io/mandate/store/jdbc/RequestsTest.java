@@ -197,8 +197,9 @@ class RequestsTest {
         poolWorks.countDown();
         Requests requests = requests(10 * FOR_EVER_MILLIS);
         CompletableFuture<Boolean> firstEnds = new CompletableFuture<>();
-        requests.ask(connection -> firstEnds.join());
-        eventually("the first has a connection", () -> taken.get() == 1);
+        CompletableFuture<Boolean> firstRuns = new CompletableFuture<>();
+        requests.ask(connection -> firstRuns.complete(true) && firstEnds.join());
+        firstRuns.join(); // until then, a lease would get the connection that was taken for it
         hanging.add("login");
         CompletableFuture<String> lease = requests.askForLease(connection -> "renewed");
         eventually("a login hangs", () -> hung.get() == 1);
