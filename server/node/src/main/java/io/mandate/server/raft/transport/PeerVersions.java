@@ -8,8 +8,14 @@ package io.mandate.server.raft.transport;
  * @param highest not below {@code lowest}
  */
 public record PeerVersions(int lowest, int highest) {
-    /** The versions of this release. Version 2 is the first released one. */
-    public static final PeerVersions SUPPORTED = new PeerVersions(2, 2);
+    /** The first released version. */
+    public static final int V2 = 2;
+
+    /** What this version adds is listed in docs/reference/formats.md. */
+    public static final int V3 = 3;
+
+    /** The versions of this release. */
+    public static final PeerVersions SUPPORTED = new PeerVersions(V2, V3);
 
     /** Versions have two bytes on the wire. */
     private static final int VERSION_MAX = 0xffff;
