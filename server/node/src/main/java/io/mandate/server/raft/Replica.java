@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.memory.MemoryBudget;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -78,6 +79,11 @@ public interface Replica {
     Keyspace keyspace();
 
     ReplicaStatus status();
+
+    /** The memory of the node, which all its groups share. */
+    default MemoryBudget memory() {
+        return MemoryBudget.ofThisJvm();
+    }
 
     /** Whether a bug or the disk has ended the node. Its keyspace may then be half changed, and must not be served. */
     default boolean hasFailed() {

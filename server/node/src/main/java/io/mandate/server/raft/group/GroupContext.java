@@ -1,5 +1,6 @@
 package io.mandate.server.raft.group;
 
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.loop.LoopTasks;
@@ -19,7 +20,8 @@ public record GroupContext(
         PeerVersions versions,
         PeerNetwork network,
         LoopTasks loop,
-        Executor background) {
+        Executor background,
+        MemoryBudget memory) {
 
     /** The member id of this node. */
     long self() {

@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.raft.Configuration;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.ApplyMeters;
 import io.mandate.server.raft.Members;
@@ -81,6 +82,11 @@ public final class RaftReplica implements Replica {
     @Override
     public CompletableFuture<Void> readBarrier() {
         return join(false).thenAccept(term -> caughtUp = true);
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return context.memory();
     }
 
     @Override

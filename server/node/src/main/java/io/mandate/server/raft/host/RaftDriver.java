@@ -5,6 +5,7 @@ import io.mandate.raft.Message;
 import io.mandate.raft.Message.AppendResponse;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.SegmentLog;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.NodeLoop;
@@ -91,7 +92,8 @@ public final class RaftDriver {
             PeerNetwork network,
             Executor background,
             Executor logWriter,
-            RandomGenerator random) {
+            RandomGenerator random,
+            MemoryBudget memory) {
         this.self = options.memberId();
         this.versions = versions;
         this.loop = loop;
@@ -99,7 +101,7 @@ public final class RaftDriver {
         this.tasks = new LoopTasks(loop, LOG);
         List<RaftGroup> created = new ArrayList<>();
         for (int group = 0; group < options.settings().groups(); group++) {
-            created.add(new RaftGroup(new GroupContext(group, options, versions, network, tasks, background)));
+            created.add(new RaftGroup(new GroupContext(group, options, versions, network, tasks, background, memory)));
         }
         this.groups = List.copyOf(created);
         this.replicas = groups.stream().map(RaftGroup::replica).toList();
@@ -127,8 +129,9 @@ public final class RaftDriver {
             PeerNetwork network,
             Executor background,
             Executor logWriter,
-            RandomGenerator random) {
-        RaftDriver driver = new RaftDriver(options, versions, loop, network, background, logWriter, random);
+            RandomGenerator random,
+            MemoryBudget memory) {
+        RaftDriver driver = new RaftDriver(options, versions, loop, network, background, logWriter, random, memory);
         driver.tasks.attach(driver::turn, driver::stopGroups);
         driver.groups.forEach(RaftGroup::handleCalls);
         return driver;

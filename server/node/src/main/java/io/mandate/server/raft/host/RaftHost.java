@@ -4,6 +4,7 @@ import io.mandate.raft.Configuration;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
 import io.mandate.server.loop.WorkerPools;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
@@ -110,7 +111,8 @@ public final class RaftHost implements AutoCloseable {
                 transport,
                 background,
                 logWriter,
-                RandomGenerator.of("L64X128MixRandom"));
+                RandomGenerator.of("L64X128MixRandom"),
+                MemoryBudget.ofThisJvm());
         admission.consult(driver.peers());
     }
 

@@ -7,6 +7,7 @@ import io.mandate.raft.Configuration;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.group.RaftReplica;
@@ -66,7 +67,8 @@ final class NodeProcess {
                 network,
                 new BackgroundTasks(environment, machine, this),
                 new BackgroundTasks(environment, machine, this),
-                environment.random.split());
+                environment.random.split(),
+                MemoryBudget.ofHeap(1L << 30));
     }
 
     /** Restores what the disk has, and joins the others. */

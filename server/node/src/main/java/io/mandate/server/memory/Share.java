@@ -1,0 +1,41 @@
+package io.mandate.server.memory;
+
+/**
+ * The consumers of a node's memory, each with its share for all groups together. The shares of the heap leave an
+ * eighth of it to the collector, the node's own objects and tombstones. docs/internals/memory.md has the reasons.
+ */
+public enum Share {
+    /** Keys and values with their history, leases, and the answers that are kept for retries. */
+    DATA("data", true, 32),
+    /** Answers while they are built. */
+    ANSWERS("answers", true, 8),
+    /** Streams, and campaigns and locks that wait. */
+    STREAMS("streams, campaigns and locks", true, 3),
+    WATCHERS("watchers", true, 3),
+    CONNECTIONS("connections", true, 4),
+    /** The calls that have one answer, without the bytes of large requests. */
+    CALLS("calls in progress", true, 1),
+    /** Large requests, from their arrival to their answer. */
+    REQUESTS("large requests in progress", true, 2),
+    /** Proposals and log entries that are not applied yet, and the latest applied ones with their events. */
+    LOG("log entries", true, 3),
+    /** Requests that have begun to arrive. */
+    UNFINISHED("unfinished requests", false, 16),
+    /** Answers and events that their clients have not read yet. */
+    UNSENT("answers that clients have not read", false, 16),
+    /** Messages that other members have not read yet. */
+    PEERS("messages to other members", false, 16);
+
+    /** Shares are counted in so many parts of the heap, or of the direct memory. */
+    static final int PARTS = 64;
+
+    final String consumers;
+    final boolean onHeap;
+    final int parts;
+
+    Share(String consumers, boolean onHeap, int parts) {
+        this.consumers = consumers;
+        this.onHeap = onHeap;
+        this.parts = parts;
+    }
+}
