@@ -4,7 +4,7 @@ import io.mandate.cli.support.ExitCode;
 import io.mandate.cli.support.NodeException;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
-import io.mandate.server.log.DamagedLogException;
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.IdentityException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +20,7 @@ final class NodeRun {
         Node node;
         try {
             node = Node.start(options);
-        } catch (IdentityException | DamagedLogException | IOException | UncheckedIOException refused) {
+        } catch (IdentityException | DamagedFileException | IOException | UncheckedIOException refused) {
             throw new NodeException(String.valueOf(refused.getMessage()));
         }
         Runtime.getRuntime()

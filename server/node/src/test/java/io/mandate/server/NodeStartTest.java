@@ -3,6 +3,7 @@ package io.mandate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.RaftSettings;
@@ -152,11 +153,13 @@ class NodeStartTest {
         byte[] damaged = whole.clone();
         damaged[3] ^= 1;
         Files.write(identity, damaged);
-        assertStartFails(options().build(), IdentityException.class, identity.toString(), "damaged");
+        assertStartFails(options().build(), DamagedFileException.class, identity.toString(), "damaged");
         Files.write(identity, whole);
-        Files.writeString(directory.resolve("data/members"), "nonsense");
-        assertStartFails(options().build(), IdentityException.class, "members", "damaged");
-        Files.delete(directory.resolve("data/members"));
+        Path members = directory.resolve("data/members");
+        byte[] known = Files.readAllBytes(members);
+        Files.writeString(members, "nonsense");
+        assertStartFails(options().build(), DamagedFileException.class, "members", "damaged");
+        Files.write(members, known);
         startAndStop(options().build());
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.server.migration;
 
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.log.FailedLogException;
@@ -8,6 +9,7 @@ import io.mandate.server.log.SegmentLogOptions;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.host.StoppedNode;
+import io.mandate.server.raft.identity.DirectoryFormat;
 import io.mandate.server.raft.identity.DurableProperties;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.proposal.UnreadableBatchException;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The present format. No old file is left on which 5c16062 could start, and hand out the same tokens again.
  * </ol>
  *
- * The files {@code lock} and {@code members} have the same format in both.
+ * The file {@code lock} is the same in both formats, and {@code members} only gets its label.
  */
 public final class Migration {
     private static final Logger LOG = LoggerFactory.getLogger(Migration.class);
@@ -48,7 +50,7 @@ public final class Migration {
     /** Releases that refuse a format print it, so it says what to do. */
     private static final String UNFINISHED = "'half migrated: start the newest release again'";
 
-    /** While the migration is unfinished, the identity has the format of the new files under this name. */
+    /** In an unfinished migration of 1230f2af, the identity has the format of the new files under this name. */
     private static final String NEXT_FORMAT = "next-format";
 
     private static final String STAGE = "migration.unfinished";
@@ -85,8 +87,16 @@ public final class Migration {
      */
     public static void runIfNeeded(List<ReplicaOptions> candidates) throws IOException {
         Migration migration = new Migration(candidates);
-        if (!migration.steps().isEmpty()) {
+        if (migration.isNeeded()) {
             migration.run();
+        }
+    }
+
+    private boolean isNeeded() {
+        try {
+            return !steps().isEmpty();
+        } catch (DamagedFileException unknownFormat) {
+            return false; // the node finds the same damage when it opens the directory, and deals with it
         }
     }
 
@@ -99,8 +109,9 @@ public final class Migration {
                 LOG.info("migrated data-dir={}", directory);
             }
         } catch (DamageException damage) {
-            throw refusal(damage.getMessage() + ". " + REPLACE_MEMBER
-                    + ". A node without other members needs a backup and 'mandate snapshot restore'");
+            throw damaged(String.valueOf(damage.getMessage()));
+        } catch (DamagedFileException damage) {
+            throw damaged(damage.problem());
         } catch (IOException failed) {
             throw interrupted(failed);
         } catch (UncheckedIOException | FailedLogException failed) {
@@ -130,6 +141,11 @@ public final class Migration {
 
     private IdentityException refusal(String reason) {
         return new IdentityException(cannot(reason));
+    }
+
+    private IdentityException damaged(String problem) {
+        return refusal(problem + ". " + REPLACE_MEMBER
+                + ". A node without other members needs a backup and 'mandate snapshot restore'");
     }
 
     private IOException interrupted(Throwable cause) {
@@ -224,7 +240,7 @@ public final class Migration {
     private void commit(Map<String, String> old) {
         Map<String, String> identity = DurableProperties.read(stage.resolve(IDENTITY));
         identity.put("incarnation", old.get("incarnation"));
-        identity.put(NEXT_FORMAT, identity.put(FORMAT, UNFINISHED));
+        identity.put(FORMAT, UNFINISHED);
         DurableProperties.write(directory.resolve(IDENTITY), identity);
     }
 
@@ -251,8 +267,8 @@ public final class Migration {
 
     private void finish() {
         Map<String, String> identity = identity();
-        identity.put(FORMAT, identity.remove(NEXT_FORMAT));
-        DurableProperties.write(directory.resolve(IDENTITY), identity);
+        identity.remove(NEXT_FORMAT);
+        DirectoryFormat.commit(directory, identity);
     }
 
     private static void delete(Path root) throws IOException {

@@ -217,6 +217,7 @@ public final class RaftHost implements AutoCloseable {
         handshake.rejection().ifPresent(rejection -> {
             throw new IdentityException("the cluster rejects this node: " + rejection);
         });
+        identity.beginInitializing();
         SegmentLog opened = openLog();
         log = opened;
         identity.initialize();

@@ -1,8 +1,8 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
-import io.mandate.server.raft.IdentityException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
@@ -23,12 +24,15 @@ import java.util.zip.CRC32C;
 public final class DurableProperties {
     private static final String CHECKSUM = "crc32c=";
 
+    /** Far more than the members of any cluster need. A longer file is not read into memory. */
+    private static final int BYTES_MAX = 4 << 20;
+
     private DurableProperties() {}
 
     /**
      * Reads the file; empty if there is none.
      *
-     * @throws IdentityException if it is damaged
+     * @throws DamagedFileException if any byte of it has changed, or it is empty or cut
      */
     public static Map<String, String> read(Path file) {
         Map<String, String> values = new TreeMap<>();
@@ -36,14 +40,10 @@ public final class DurableProperties {
             return values;
         }
         try {
-            String text = Files.readString(file);
-            int end = text.lastIndexOf(CHECKSUM);
-            if (end < 0 || !text.substring(end + CHECKSUM.length()).strip().equals(checksum(text.substring(0, end)))) {
-                throw new IdentityException(
-                        file + " is damaged: its checksum does not match. Restore it from a backup, or empty the data"
-                                + " directory and start the node with --initial-cluster-state existing");
+            if (Files.size(file) > BYTES_MAX) {
+                throw new DamagedFileException(file + " is damaged: it has more than " + BYTES_MAX + " bytes");
             }
-            text.substring(0, end).lines().forEach(line -> {
+            checkedLines(file, Files.readAllBytes(file)).lines().forEach(line -> {
                 int equals = line.indexOf('=');
                 values.put(line.substring(0, equals), line.substring(equals + 1));
             });
@@ -53,13 +53,25 @@ public final class DurableProperties {
         }
     }
 
+    /** Returns the lines before the checksum, if the file is byte for byte what {@link #write} makes of them. */
+    private static String checkedLines(Path file, byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        String lines = text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM)));
+        if (!Arrays.equals(bytes, withChecksum(lines))) {
+            throw new DamagedFileException(file + " is damaged: its checksum does not match");
+        }
+        return lines;
+    }
+
+    private static byte[] withChecksum(String lines) {
+        return (lines + CHECKSUM + checksum(lines) + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
     public static void write(Path file, Map<String, String> values) {
         StringBuilder text = new StringBuilder();
         new TreeMap<>(values)
                 .forEach((name, value) ->
                         text.append(name).append('=').append(value).append('\n'));
-        String checksum = checksum(text.toString());
-        text.append(CHECKSUM).append(checksum).append('\n');
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try {
             try (FileChannel channel = FileChannel.open(
@@ -67,7 +79,7 @@ public final class DurableProperties {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.WRITE,
                     StandardOpenOption.TRUNCATE_EXISTING)) {
-                ByteBuffer bytes = ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8));
+                ByteBuffer bytes = ByteBuffer.wrap(withChecksum(text.toString()));
                 while (bytes.hasRemaining()) {
                     channel.write(bytes);
                 }

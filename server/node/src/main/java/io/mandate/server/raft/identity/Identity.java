@@ -1,5 +1,6 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.raft.ClusterMember;
@@ -18,6 +19,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,11 +39,11 @@ import java.util.stream.Stream;
  * <p>Thread-safe. The data directory is locked against other processes until this is closed.
  */
 public final class Identity implements AutoCloseable {
-    /** The format of the directory. 3: one log for all groups. 4: with their terms and votes. 5: with the members. */
-    private static final String FORMAT = "5";
-
     /** While this file exists, no node starts on the directory. */
     public static final String RESTORING = "restore-unfinished";
+
+    /** While this file exists, a log without an identity is what a first start has left, and has no entries. */
+    private static final String INITIALIZING = "first-start-unfinished";
 
     private static final int HEX = 16;
 
@@ -51,6 +53,11 @@ public final class Identity implements AutoCloseable {
     private final FileChannel lockFile;
     private final Map<String, String> incarnations;
     private final boolean bootstrapped;
+    private final SmallFile identityFile;
+    private final SmallFile membersFile;
+
+    /** Whether the files exist. Until then the node takes no part in Raft, and what it learns can wait in memory. */
+    private boolean initialized;
 
     /** @param options with the ids that this disk has, and the members that it knew first */
     private Identity(
@@ -60,15 +67,22 @@ public final class Identity implements AutoCloseable {
         this.fresh = fresh;
         this.bootstrapped = bootstrapped;
         this.lockFile = lockFile;
-        this.incarnations =
-                new TreeMap<>(DurableProperties.read(options.dataDirectory().resolve("members")));
+        this.identityFile = new SmallFile(options.dataDirectory().resolve("identity"), incarnation);
+        this.membersFile = new SmallFile(options.dataDirectory().resolve("members"), incarnation);
+        this.incarnations = new TreeMap<>();
+        this.initialized = !fresh;
+        if (initialized) {
+            identityFile.read();
+            incarnations.putAll(membersFile.read());
+        }
     }
 
     /**
      * Opens the data directory. An empty one is initialized by {@link #initialize}, once no other member has rejected
      * this one, so that it stays empty if one has.
      *
-     * @throws IdentityException if it belongs to another member or cluster, is in use, or is damaged
+     * @throws IdentityException if it belongs to another member or cluster, or is in use
+     * @throws DamagedFileException if {@code identity} or {@code members} is damaged or missing
      * @throws UncheckedIOException if it cannot be created or written; the message has the cause and the remedy
      */
     public static Identity open(ReplicaOptions options) {
@@ -110,15 +124,17 @@ public final class Identity implements AutoCloseable {
     public static Identity open(ReplicaOptions options, FileChannel lockFile) {
         Path directory = options.dataDirectory();
         Map<String, String> found = DurableProperties.read(directory.resolve("identity"));
-        if (found.isEmpty()) {
+        if (!Files.exists(directory.resolve("identity"))) {
+            requireNoData(directory);
             UUID incarnation = UUID.randomUUID();
             return options.joinExisting()
                     ? new Identity(joined(options, incarnation), incarnation, true, false, lockFile)
                     : new Identity(options, incarnation, true, true, lockFile);
         }
-        requireFormat(directory, found);
+        DirectoryFormat.require(directory, found);
         requireNode(directory, options.node(), found);
         requireGroups(directory, options.settings().groups(), found);
+        DirectoryFormat.upgrade(directory, found);
         return new Identity(
                 options.in(
                         Long.parseUnsignedLong(found.getOrDefault("cluster", ""), HEX),
@@ -175,15 +191,24 @@ public final class Identity implements AutoCloseable {
                 "data directory " + directory + " is in use by another node; give each its own --data-dir");
     }
 
-    private static void requireFormat(Path directory, Map<String, String> found) {
-        String actual = found.get("format");
-        if (!FORMAT.equals(actual)) {
-            throw new IdentityException(
-                    "data directory " + directory + " has format " + actual + ", this version writes "
-                            + FORMAT
-                            + " and cannot read it: run the release that wrote it. If that is an older one, save a"
-                            + " backup there with 'etcdctl snapshot save', and make a new cluster of it with"
-                            + " 'mandate snapshot restore'");
+    /** A directory with a log or snapshots has lost its identity, and must not be taken for a new one. */
+    private static void requireNoData(Path directory) {
+        if (Files.exists(directory.resolve(INITIALIZING)) || Files.exists(directory.resolve(RESTORING))) {
+            return;
+        }
+        if (hasFiles(directory.resolve("log")) || hasFiles(directory.resolve("snapshots"))) {
+            throw new DamagedFileException(directory.resolve("identity") + " is missing, but the directory has data");
+        }
+    }
+
+    private static boolean hasFiles(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.anyMatch(Files::isRegularFile);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(unusable(directory, failed), failed);
         }
     }
 
@@ -206,10 +231,9 @@ public final class Identity implements AutoCloseable {
     }
 
     private void store() {
-        DurableProperties.write(
-                options.dataDirectory().resolve("identity"),
+        identityFile.write(
                 Map.of(
-                        "format", FORMAT,
+                        "format", DirectoryFormat.PRESENT,
                         "node", options.node(),
                         "cluster", Long.toHexString(options.clusterId()),
                         "member", Long.toHexString(options.memberId()),
@@ -242,11 +266,39 @@ public final class Identity implements AutoCloseable {
         return fresh;
     }
 
-    /** Makes the directory this member's. Must be called before any other data are stored in it. */
-    public void initialize() {
-        if (fresh) {
-            store();
+    /** Must be called before the log of a fresh directory is created, so that a crash leaves the directory fresh. */
+    public synchronized void beginInitializing() {
+        Path marker = options.dataDirectory().resolve(INITIALIZING);
+        if (!initialized && !Files.exists(marker)) {
+            try {
+                Files.createFile(marker);
+                PrivateFiles.forceNameOf(marker);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(unusable(options.dataDirectory(), failed), failed);
+            }
         }
+    }
+
+    /** Makes the directory this member's. Must be called at each start, before any entry or vote is stored in it. */
+    public synchronized void initialize() {
+        if (!initialized) {
+            membersFile.write(incarnations);
+            store();
+            initialized = true;
+        }
+        Path marker = options.dataDirectory().resolve(INITIALIZING);
+        try {
+            if (Files.deleteIfExists(marker)) {
+                PrivateFiles.forceNameOf(marker);
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(unusable(options.dataDirectory(), failed), failed);
+        }
+    }
+
+    /** The small files of the directory, which the scrub checks and heals. */
+    public List<SmallFile> files() {
+        return List.of(identityFile, membersFile);
     }
 
     /** Whether the node was there when the cluster began; otherwise a leader has added it. */
@@ -289,7 +341,9 @@ public final class Identity implements AutoCloseable {
         }
         if (known == null && stored) {
             incarnations.put(member, incarnationOfOther);
-            DurableProperties.write(options.dataDirectory().resolve("members"), incarnations);
+            if (initialized) {
+                membersFile.write(incarnations);
+            }
         }
         return Optional.empty();
     }

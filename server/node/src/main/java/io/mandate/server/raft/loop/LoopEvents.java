@@ -1,6 +1,6 @@
 package io.mandate.server.raft.loop;
 
-import io.mandate.server.log.DamagedLogException;
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.log.FailedLogException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -45,7 +45,7 @@ final class LoopEvents {
             for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
                 next.run();
             }
-        } catch (FailedLogException | DamagedLogException | UncheckedIOException environment) {
+        } catch (FailedLogException | DamagedFileException | UncheckedIOException environment) {
             failed = true;
             log.error("node-failed cause=\"{}\"", environment.getMessage());
             log.debug("node-failed", environment);

@@ -1,0 +1,94 @@
+package io.mandate.server.raft.identity;
+
+import io.mandate.server.files.DamagedFileException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file of {@link DurableProperties} that belongs to one disk. One of its lines says which file of which disk it is,
+ * so that no other file passes for it. Its values stay in memory, from where it can be written anew. Thread-safe.
+ */
+public final class SmallFile {
+    private static final String LABEL = "this-file";
+
+    private final Path file;
+    private final String label;
+
+    /** What the file should contain; null until it has been read or written. */
+    private @Nullable Map<String, String> known;
+
+    /** @param disk the incarnation of the data directory */
+    public SmallFile(Path file, UUID disk) {
+        this.file = file;
+        this.label = file.getFileName() + " of disk " + disk;
+    }
+
+    /**
+     * Reads the values.
+     *
+     * @throws DamagedFileException if the file is missing, damaged, or another one
+     */
+    public synchronized Map<String, String> read() {
+        Map<String, String> values = readChecked();
+        known = Map.copyOf(values);
+        return values;
+    }
+
+    private Map<String, String> readChecked() {
+        if (!Files.exists(file)) {
+            throw new DamagedFileException(file + " is missing");
+        }
+        Map<String, String> values = DurableProperties.read(file);
+        requireOwnLabel(values.remove(LABEL));
+        return values;
+    }
+
+    private void requireOwnLabel(@Nullable String found) {
+        if (!label.equals(found)) {
+            throw new DamagedFileException(file + " is damaged: it should be the file " + label + ", but it is "
+                    + (found == null ? "another one" : "the file " + found));
+        }
+    }
+
+    /** Replaces the file, atomically and durably. */
+    public synchronized void write(Map<String, String> values) {
+        Map<String, String> labelled = new TreeMap<>(values);
+        labelled.put(LABEL, label);
+        DurableProperties.write(file, labelled);
+        known = Map.copyOf(values);
+    }
+
+    /** Gives the label to a file of a format without labels, which may be missing. Can be repeated. */
+    public synchronized void adopt() {
+        Map<String, String> values = DurableProperties.read(file);
+        values.remove(LABEL);
+        write(values);
+    }
+
+    /** Writes the file anew if it is no longer what was last read or written, and returns what was wrong with it. */
+    public synchronized Optional<String> heal() {
+        Map<String, String> values = known;
+        if (values == null) {
+            return Optional.empty();
+        }
+        Optional<String> problem = differenceFrom(values);
+        problem.ifPresent(found -> write(values));
+        return problem;
+    }
+
+    private Optional<String> differenceFrom(Map<String, String> values) {
+        try {
+            return readChecked().equals(values) ? Optional.empty() : Optional.of(file + " is an older version");
+        } catch (DamagedFileException damaged) {
+            return Optional.of(damaged.problem());
+        } catch (UncheckedIOException unreadable) {
+            return Optional.of(String.valueOf(unreadable.getMessage()));
+        }
+    }
+}
