@@ -366,12 +366,17 @@ final class Leader implements Role {
         }
     }
 
-    /** Asks the voter that has the most of the log to stand for election, so that nobody waits for a timeout. */
-    void askSuccessor() {
-        others.entrySet().stream()
-                .filter(other -> log.configuration().isVoter(other.getKey()))
-                .max(Comparator.comparing(other -> other.getValue().matchIndex()))
-                .ifPresent(successor -> core.send(new CandidacyRequest(self, successor.getKey(), term)));
+    /** Asks the first of these voters that has the most of the log to campaign, so that nobody waits for a timeout. */
+    void askSuccessor(List<Long> members) {
+        members.stream()
+                .filter(member -> member != self && log.configuration().isVoter(member))
+                .max(Comparator.comparing(this::durableIndex))
+                .ifPresent(successor -> core.send(new CandidacyRequest(self, successor, term)));
+    }
+
+    /** Whether a member that answers waits for entries or a snapshot from the caller. */
+    boolean awaitsCaller() {
+        return others.entrySet().stream().anyMatch(other -> other.getValue().awaitsCaller() && hears(other.getKey()));
     }
 
     /** Whether it must step down, as it was removed and that is committed (§4.2.2). */

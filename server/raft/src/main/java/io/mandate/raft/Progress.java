@@ -88,6 +88,10 @@ final class Progress {
         probing = false;
     }
 
+    boolean awaitsCaller() {
+        return reading || state == State.SNAPSHOT;
+    }
+
     void startReading() {
         check(isReady(), "entry %d is read for a member that cannot be sent it", nextIndex);
         reading = true;

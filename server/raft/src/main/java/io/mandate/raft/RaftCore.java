@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>Candidate</td><td>no decision within the election timeout</td><td>Candidate, for a pre-vote</td></tr>
  *   <tr><td>Follower</td><td>the leader wants to hand over to it</td><td>Candidate, in the next term</td></tr>
  *   <tr><td>Leader</td><td>no majority heard within the election timeout, or it was removed</td><td>Follower</td></tr>
+ *   <tr><td>Leader</td><td>it resigns</td><td>Follower</td></tr>
  *   <tr><td>any</td><td>a message of a later term, or of this term's leader</td><td>Follower</td></tr>
  * </table>
  *
@@ -70,6 +71,7 @@ public final class RaftCore {
     private long hastyUntilNanos;
 
     private boolean wantsCommits;
+    private boolean abstains;
 
     private long number;
     /** The number of the last {@link Ready} that has a new ballot. */
@@ -172,6 +174,27 @@ public final class RaftCore {
     }
 
     /**
+     * Stops leading at once, and asks a successor to campaign: of these members, the first among the voters that have
+     * the most of the log. No effect on a member that does not lead.
+     */
+    public void resign(List<Long> successors) {
+        if (role instanceof Leader leader) {
+            leader.askSuccessor(successors);
+            follow(ballot.term(), Ballot.NOBODY);
+        }
+    }
+
+    /** Whether this member refrains from campaigning, even if its leader asks it to. It still votes. */
+    public void abstain(boolean fromCampaigns) {
+        abstains = fromCampaigns;
+    }
+
+    /** Whether this member leads, and another one waits for entries or a snapshot that the caller must read. */
+    public boolean awaitsCaller() {
+        return role instanceof Leader leader && leader.awaitsCaller();
+    }
+
+    /**
      * Begins a linearizable read. It may be served when {@link Ready#reads} has this ticket or a later one; that takes
      * as long as there is no leader.
      */
@@ -271,7 +294,7 @@ public final class RaftCore {
             if (!leader.hearsMajority()) {
                 follow(ballot.term(), Ballot.NOBODY);
             }
-        } else if (log.mayStand(self)) {
+        } else if (log.mayStand(self) && !abstains) {
             stand(Purpose.PRE_VOTE);
         } else {
             follow(ballot.term(), Ballot.NOBODY);
@@ -285,7 +308,7 @@ public final class RaftCore {
             }
             leader.sendDue();
             if (leader.isRemoved()) {
-                leader.askSuccessor();
+                leader.askSuccessor(log.configuration().voters());
                 follow(ballot.term(), Ballot.NOBODY);
             }
         } else if (role.leader() != Ballot.NOBODY && reads.isDue(nowNanos)) {
@@ -647,7 +670,7 @@ public final class RaftCore {
 
         @Override
         public void onCandidacyRequest(CandidacyRequest request) {
-            if (role.leader() == request.from() && log.configuration().isVoter(self)) {
+            if (role.leader() == request.from() && !abstains && log.configuration().isVoter(self)) {
                 stand(Purpose.TRANSFER);
             }
         }

@@ -74,6 +74,29 @@ class RaftCoreTest {
     }
 
     @Test
+    void aLeaderThatResignsAsksTheSuccessorWithTheMostOfTheLog() {
+        RaftCore leader = leader();
+        leader.resign(List.of(2L, 3L));
+        assertThat(leader.leader()).isEqualTo(Ballot.NOBODY);
+        assertThat(turn(leader).get(0).messages()).containsExactly(new Message.CandidacyRequest(1, 3, 3));
+    }
+
+    @Test
+    void aMemberThatAbstainsCampaignsNeitherWhenAskedNorAfterATimeout() {
+        RaftCore follower = member(3, 1);
+        follower.receive(heartbeat(1, 3, 1, 0));
+        turn(follower);
+        follower.abstain(true);
+        follower.receive(new Message.CandidacyRequest(1, 3, 1));
+        follower.advanceTo(follower.dueNanos());
+        assertThat(turn(follower)).isEmpty();
+
+        follower.abstain(false);
+        follower.advanceTo(follower.dueNanos());
+        assertThat(turn(follower).get(0).messages()).hasSize(2).hasOnlyElementsOfType(Message.VoteRequest.class);
+    }
+
+    @Test
     void aCallerThatPersistsOutOfOrderIsStopped() {
         RaftCore leader = leader();
         assertThatThrownBy(() -> leader.persisted(1)).isInstanceOf(AssertionError.class);
