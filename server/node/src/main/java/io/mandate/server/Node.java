@@ -92,7 +92,7 @@ public final class Node implements AutoCloseable {
         EtcdMetrics.addTo(metrics, host, groups, api);
         host.failure().thenAccept(failure::complete);
         host.removal().thenAccept(removal::complete);
-        startWorkers(groups);
+        startWorkers(host, groups);
         if (options.backups() != null) {
             ready.thenRun(parts.add(new ScheduledBackups(options.backups(), host.replicas(), metrics))::start);
         }
@@ -172,9 +172,11 @@ public final class Node implements AutoCloseable {
         return host;
     }
 
-    private void startWorkers(List<EtcdApi.Group> groups) {
+    private void startWorkers(RaftHost host, List<EtcdApi.Group> groups) {
         SharedEventLoop watchLoop = parts.add(SharedEventLoop.start("watch-hub"));
         SharedEventLoop leaseLoop = parts.add(SharedEventLoop.start("lease-keeper"));
+        host.watch("watch-hub", watchLoop);
+        host.watch("lease-keeper", leaseLoop);
         for (EtcdApi.Group group : groups) {
             Stream.of(group.hub().failure(), group.keeper().failure())
                     .forEach(part -> part.thenAccept(failure::complete));

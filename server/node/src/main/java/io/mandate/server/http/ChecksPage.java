@@ -30,7 +30,7 @@ final class ChecksPage implements Page {
         this.metrics = metrics;
     }
 
-    /** Liveness: this node can read its data, those of every group. Unreachable peers are no reason to restart it. */
+    /** Liveness: this node is not stalled, and can read its data. Unreachable peers are no reason to restart it. */
     static ChecksPage livez(List<? extends Replica> replicas, TextMetrics metrics) {
         return new ChecksPage(
                 "livez",

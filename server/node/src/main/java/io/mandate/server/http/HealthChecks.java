@@ -4,9 +4,11 @@ import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.loop.Stall;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicationException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -46,13 +48,13 @@ final class HealthChecks {
 
     /** Whether a linearizable read succeeds. */
     static CompletableFuture<String> linearizableRead(Replica replica) {
-        return replica.readBarrier()
+        return stallOf(replica).orElseGet(() -> replica.readBarrier()
                 .copy() // the timeout must not affect other callers of the same barrier
                 .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .handle((read, failure) -> failure == null ? OK : reason(failure));
+                .handle((read, failure) -> failure == null ? OK : reason(failure)));
     }
 
-    /** Whether this node can read its local data, which may be stale. */
+    /** Whether this node makes progress and can read its local data, which may be stale. */
     static CompletableFuture<String> localRead(Replica replica) {
         CompletableFuture<String> result = new CompletableFuture<>();
         try {
@@ -61,7 +63,12 @@ final class HealthChecks {
         } catch (RuntimeException failed) {
             result.complete(reason(failed));
         }
-        return result;
+        return stallOf(replica).orElse(result);
+    }
+
+    /** A stall fails a read at once: a probe that waited for the read would time out, and not say why. */
+    private static Optional<CompletableFuture<String>> stallOf(Replica replica) {
+        return replica.stall().map(Stall::description).map(CompletableFuture::completedFuture);
     }
 
     static CompletableFuture<String> noCorruption(Replica replica) {

@@ -2,17 +2,19 @@ package io.mandate.server.http;
 
 import com.google.gson.JsonObject;
 import io.mandate.keyspace.api.Alarm;
+import io.mandate.server.loop.Stall;
 import io.mandate.server.meter.Labels;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.GroupNumber;
 import io.mandate.server.raft.Replica;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * {@code /health} as in etcd: checks alarms ({@code ?exclude=NOSPACE} ignores one), then whether there is a leader,
+ * {@code /health} as in etcd: checks alarms ({@code ?exclude=NOSPACE} ignores one) and stalls, then whether there is a leader,
  * then whether a read succeeds. {@code ?serializable=true} checks this node only, so neither of the latter two. All
  * groups are checked, or the one that {@code ?group=N} names.
  */
@@ -50,6 +52,10 @@ final class HealthPage implements Page {
             if (!excluded.contains(name)) {
                 return CompletableFuture.completedFuture("ALARM " + name);
             }
+        }
+        Optional<Stall> stall = replica.stall();
+        if (stall.isPresent()) {
+            return CompletableFuture.completedFuture("STALLED " + stall.get().thread());
         }
         if (query.parameters().getOrDefault("serializable", List.of()).contains("true")) {
             return CompletableFuture.completedFuture(HealthChecks.OK);

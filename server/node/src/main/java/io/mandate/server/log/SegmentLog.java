@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,8 +55,14 @@ public final class SegmentLog implements AutoCloseable {
      * @param forces records the durations of forces of the files, in seconds, see {@link #forceDurations}
      */
     public static SegmentLog open(Path directory, SegmentLogOptions options, Histogram forces) {
+        return open(directory, options, forces, UnaryOperator.identity());
+    }
+
+    /** As above, through a disk that {@code around} wraps around the directory. */
+    public static SegmentLog open(
+            Path directory, SegmentLogOptions options, Histogram forces, UnaryOperator<LogDisk> around) {
         try {
-            return new SegmentLog(DirectoryDisk.at(directory, forces), options);
+            return new SegmentLog(around.apply(DirectoryDisk.at(directory, forces)), options);
         } catch (IOException failed) {
             throw new UncheckedIOException(
                     "cannot open the log in " + directory + ": " + DiskFault.reason(failed), failed);

@@ -2,13 +2,14 @@ package io.mandate.server.loop;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * One thread that runs several workers, one after another: each when it was woken, or when its idle time has passed. A
  * run delays all other workers, so it must be short and must not block. Thread-safe.
  */
-public final class SharedEventLoop implements WorkerLoop, AutoCloseable {
+public final class SharedEventLoop implements WorkerLoop, Watched, AutoCloseable {
     /**
      * Timer coalescing: when a worker is due, those due within this time run too. An early run is harmless, and the
      * timers of many workers wake the thread once.
@@ -70,6 +71,11 @@ public final class SharedEventLoop implements WorkerLoop, AutoCloseable {
     private volatile boolean parked;
     private volatile boolean stopped;
 
+    /** The rounds through all workers so far, and when the next one is due. */
+    private final AtomicLong rounds = new AtomicLong();
+
+    private volatile long nextRoundNanos;
+
     private SharedEventLoop(String name) {
         this.thread = new Thread(this::run, name);
         thread.setDaemon(true);
@@ -114,12 +120,30 @@ public final class SharedEventLoop implements WorkerLoop, AutoCloseable {
     }
 
     private void sleep() {
+        long nowNanos = System.nanoTime();
+        long nanos = untilNextDueNanos(nowNanos);
+        nextRoundNanos = nowNanos + nanos;
+        rounds.incrementAndGet();
         parked = true;
-        long nanos = untilNextDueNanos(System.nanoTime());
-        if (nanos > 0 && !stopped && registrations.stream().noneMatch(registration -> registration.woken)) {
+        if (nanos > 0 && !stopped && !isWoken()) {
             LockSupport.parkNanos(this, nanos);
         }
         parked = false;
+    }
+
+    private boolean isWoken() {
+        return registrations.stream().anyMatch(registration -> registration.woken);
+    }
+
+    @Override
+    public long task() {
+        boolean due = !parked || isWoken() || System.nanoTime() - nextRoundNanos >= 0;
+        return due && !stopped ? rounds.get() : IDLE;
+    }
+
+    @Override
+    public Thread thread() {
+        return thread;
     }
 
     /** Ends all workers and the thread. */

@@ -87,6 +87,13 @@ public final class EtcdMetrics {
                 "Heartbeats that a leader on this node failed to send.",
                 Labels.NONE,
                 host.transportMeters()::failedHeartbeats);
+        metrics.counter(
+                "mandate_stalls_total",
+                "Times that the disk or a thread of this node was found to make no progress.",
+                Labels.NONE,
+                host.stalls()::count);
+        metrics.gauge("mandate_stalled", "Whether the disk or a thread of this node makes no progress.", Labels.NONE, () ->
+                host.stalls().worst().isPresent() ? 1 : 0);
         metrics.histogram(
                 "etcd_disk_wal_fsync_duration_seconds",
                 "Durations of fsync of the log, which all groups share.",

@@ -5,7 +5,9 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.loop.Stall;
 import io.mandate.server.memory.MemoryBudget;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -87,6 +89,16 @@ public interface Replica {
 
     /** Whether a bug or the disk has ended the node. Its keyspace may then be half changed, and must not be served. */
     default boolean hasFailed() {
+        return false;
+    }
+
+    /** The thread of this node that makes no progress, if there is one. */
+    default Optional<Stall> stall() {
+        return Optional.empty();
+    }
+
+    /** Whether this node is connected to so many of the group's voters that an election can succeed. */
+    default boolean reachesMajority() {
         return false;
     }
 

@@ -3,6 +3,7 @@ package io.mandate.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.keyspace.api.Alarm;
+import io.mandate.server.loop.Stall;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,15 @@ class HealthPagesTest {
                 "/readyz?verbose",
                 200,
                 "[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n");
+    }
+
+    @Test
+    void aStalledNodeIsNeitherAliveNorReadyNorHealthy() throws Exception {
+        port.replica.stall = new Stall("log-writer", false);
+        String failed = " failed: this member is stalled: its thread log-writer makes no progress\n";
+        assertResponse("/livez", 503, "[-]serializable_read" + failed);
+        assertResponse("/readyz/linearizable_read", 503, "[-]linearizable_read" + failed);
+        assertResponse("/health?serializable=true", 503, "{\"health\":\"false\",\"reason\":\"STALLED log-writer\"}");
     }
 
     @Test

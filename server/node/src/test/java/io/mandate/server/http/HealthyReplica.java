@@ -7,16 +7,21 @@ import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.loop.Stall;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.server.raft.StateMachineListener;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replica with what health pages check: a leader, a keyspace with its alarms, a barrier. Healthy until a test changes
  * it; other calls are not supported.
  */
 final class HealthyReplica implements Replica {
+    volatile @Nullable Stall stall;
+
     private static final long MEMBER_ID = 0xe1;
 
     private final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
@@ -97,5 +102,10 @@ final class HealthyReplica implements Replica {
     @Override
     public CompletableFuture<Void> moveLeader(long memberId) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<Stall> stall() {
+        return Optional.ofNullable(stall);
     }
 }

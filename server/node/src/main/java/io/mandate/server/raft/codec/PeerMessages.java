@@ -17,7 +17,7 @@ public final class PeerMessages {
     /** The leader of group 0 tells a group's leader which members were decided. */
     public static final int FOLLOW_MEMBERS = 19;
 
-    /** Any answer shows that a member's process runs. */
+    /** An answer shows that a member runs, and may say how slow it is. */
     public static final int IS_RUNNING = 20;
 
     /** Asks for a {@link NodeReport}. */

@@ -3,6 +3,8 @@ package io.mandate.server.raft.group;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.RaftCore;
 import io.mandate.server.raft.transport.PeerNetwork;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -49,6 +51,26 @@ public final class GroupCore {
     /** Whether the latest configuration is in force for good. */
     public boolean isConfigurationCommitted() {
         return get().isConfigurationCommitted();
+    }
+
+    /** Whether this member leads, and another one waits for what the background thread must read. */
+    public boolean awaitsBackground() {
+        return get().awaitsCaller();
+    }
+
+    /** Leaves the group to others: one of these members takes over if this one leads, and it does not campaign. */
+    public void withdraw(List<Long> successors, long nowNanos) {
+        RaftCore raft = get();
+        List<Long> inOrder = new ArrayList<>(successors);
+        Collections.rotate(inOrder, -group); // spreads the groups over them
+        raft.advanceTo(nowNanos);
+        raft.abstain(true);
+        raft.resign(inOrder);
+    }
+
+    /** Campaigns again when there is no leader. */
+    public void rejoin() {
+        get().abstain(false);
     }
 
     int voters() {

@@ -15,6 +15,7 @@ import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.leader.KnownLeader;
 import io.mandate.server.raft.leader.LeaderCalls;
@@ -33,7 +34,7 @@ import java.util.random.RandomGenerator;
  *
  * <ol>
  *   <li>{@link #addTo}, for what must be written;
- *   <li>{@link #persisted}, when that is on the disk, which on a slow disk is in a later turn;
+ *   <li>{@link #persisted}, when that is on the disk, which is after the turn;
  *   <li>{@link #proceed}, for what need not wait for the disk.
  * </ol>
  *
@@ -182,6 +183,7 @@ public final class RaftGroup {
         reads.expire(nowNanos);
         warnIfLeaderless(nowNanos);
         announcer.follow(raft);
+        apply(raft); // what did not fit into the last turn
         leaderCalls.expire(nowNanos);
         raft.wantCommits(machine.isAwaited() || queue.hasAppended());
         proposer.propose(raft);
@@ -253,6 +255,16 @@ public final class RaftGroup {
     /** Removes superseded history; returns whether there is more. */
     public boolean trim() {
         return machine.trim();
+    }
+
+    /** Fails the pending proposals. */
+    public void failProposals(ReplicationException failure) {
+        queue.failAll(failure);
+    }
+
+    /** Fails the pending reads. */
+    public void failReads(ReplicationException failure) {
+        reads.failAll(failure);
     }
 
     /** Fails pending requests, and all later ones. */

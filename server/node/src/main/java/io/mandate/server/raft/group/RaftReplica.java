@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.raft.Configuration;
+import io.mandate.server.loop.Stall;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.ApplyMeters;
@@ -20,6 +21,8 @@ import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.proposal.Proposal;
 import io.mandate.server.raft.proposal.ProposalQueue;
 import io.mandate.server.raft.snapshot.GroupSnapshots;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -158,6 +161,20 @@ public final class RaftReplica implements Replica {
     }
 
     @Override
+    public Optional<Stall> stall() {
+        return loop.stalls().worst();
+    }
+
+    @Override
+    public boolean reachesMajority() {
+        List<Long> voters = applier.appliedConfiguration().voters();
+        long reached = voters.stream()
+                .filter(voter -> voter == context.self() || context.network().isConnected(voter))
+                .count();
+        return reached > voters.size() / 2;
+    }
+
+    @Override
     public long term() {
         return leader.term();
     }
@@ -183,7 +200,7 @@ public final class RaftReplica implements Replica {
         if (memberId == context.self()) {
             return CompletableFuture.completedFuture(null);
         }
-        return transfer.to(memberId);
+        return transfer.toUnlessStalled(memberId);
     }
 
     /** The members of the cluster as of the last applied entry. */

@@ -153,9 +153,14 @@ final class ReadBarriers {
     /** Fails all reads, and all that are added from now on. */
     void stop() {
         stopped = true;
-        fail(drain(), ReplicationException.stopping());
+        failAll(ReplicationException.stopping());
+    }
+
+    /** Fails the reads that wait now. */
+    void failAll(ReplicationException failure) {
+        fail(drain(), failure);
         for (Deque<Group> groups : List.of(answered, asked)) {
-            groups.forEach(group -> fail(group.readers(), ReplicationException.stopping()));
+            groups.forEach(group -> fail(group.readers(), failure));
             groups.clear();
         }
     }

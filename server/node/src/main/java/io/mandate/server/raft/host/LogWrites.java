@@ -2,40 +2,57 @@ package io.mandate.server.raft.host;
 
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
+import io.mandate.server.loop.Watched;
 import io.mandate.server.raft.loop.LoopTasks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes what the steps of a driver's turns need on the disk, in their order, and tells when it is there. Confined to
  * the loop.
  *
- * <p>While forces of the log are quick, the loop makes them itself. On a slow disk they are made on a thread of their
- * own, and the loop goes on: it takes requests, and answers reads and heartbeats. What has to be written meanwhile is
- * forced together, next.
+ * <p>While fsyncs are quick, the loop's thread makes them itself, after the turn. On a slow disk they are made on a
+ * thread of their own, and the loop goes on: it takes requests, and answers reads and heartbeats. It also goes on if a
+ * quick disk suddenly hangs. What has to be written meanwhile is written together, next.
  */
-final class LogWrites {
+final class LogWrites implements Watched {
     /** A longer force is worth a thread, to which handing it over and back can take a millisecond on a busy machine. */
     private static final long SLOW_NANOS = 4_000_000;
 
     /** The weight of the past in the average time of a force, of which each one replaces one part. */
     private static final int AVERAGE_PARTS = 8;
 
+    /** The steps that wait for a disk that hangs: some megabytes. */
+    private static final int WAITING_MAX = 10_000;
+
     private final LoopTasks loop;
     private final Executor writer;
+    private final long sampleNanosMax;
     private final Consumer<List<Step>> written;
+    private final Runnable resumed;
     private LogBatch batch = new LogBatch();
     private List<Step> waiting = new ArrayList<>();
-    private boolean writing;
+    private @Nullable Write underWay;
+    private long writes;
     private long averageNanos;
+    private long latestNanos;
 
-    /** @param written is given the steps whose changes are on the disk, in their order */
-    LogWrites(LoopTasks loop, Executor writer, Consumer<List<Step>> written) {
+    /**
+     * Creates the writes of a node.
+     *
+     * @param sampleNanosMax the most that one write counts for: a hang says little about the disk afterwards
+     * @param written is given the steps whose changes are on the disk, in their order
+     * @param resumed runs after that, if it was not within {@link #write}
+     */
+    LogWrites(LoopTasks loop, Executor writer, long sampleNanosMax, Consumer<List<Step>> written, Runnable resumed) {
         this.loop = loop;
         this.writer = writer;
+        this.sampleNanosMax = sampleNanosMax;
         this.written = written;
+        this.resumed = resumed;
     }
 
     /** The batch that is written next. */
@@ -45,8 +62,12 @@ final class LogWrites {
 
     /** Writes the {@link #batch}, to which these steps have added their changes: now, or after the write under way. */
     void write(SegmentLog log, List<Step> steps) {
-        waiting.addAll(steps);
-        if (!writing) {
+        for (Step step : steps) {
+            if (step.ready().needsDisk()) {
+                waiting.add(step);
+            }
+        }
+        if (underWay == null) {
             writeWaiting(log);
         }
     }
@@ -58,47 +79,88 @@ final class LogWrites {
     }
 
     private void writeWaiting(SegmentLog log) {
-        LogBatch next = batch;
+        if (batch.isEmpty() && waiting.isEmpty()) {
+            return;
+        }
+        LogBatch changes = batch;
         List<Step> steps = waiting;
         batch = new LogBatch();
         waiting = new ArrayList<>();
-        if (next.isEmpty()) {
+        if (changes.isEmpty()) {
             written.accept(steps);
-        } else if (averageNanos < SLOW_NANOS) {
-            observe(timedWrite(log, next));
-            written.accept(steps);
+            return;
+        }
+        Write write = new Write(log, changes, steps);
+        underWay = write;
+        writes++;
+        if (averageNanos < SLOW_NANOS) {
+            loop.executeBlocking(write, write::end);
         } else {
-            writing = true;
-            writer.execute(() -> writeBeside(log, next, steps));
-        }
-    }
-
-    private void writeBeside(SegmentLog log, LogBatch next, List<Step> steps) {
-        try {
-            long nanos = timedWrite(log, next);
-            loop.execute(() -> {
-                writing = false;
-                observe(nanos);
-                written.accept(steps);
-                if (!waiting.isEmpty()) {
-                    writeWaiting(log);
-                }
-            });
-        } catch (RuntimeException | Error failed) {
-            loop.execute(() -> {
-                throw failed;
+            writer.execute(() -> {
+                write.run();
+                loop.execute(write::end);
             });
         }
     }
 
-    /** Returns how long it has taken. */
-    private long timedWrite(SegmentLog log, LogBatch changes) {
-        long startNanos = loop.nanoTime();
-        log.write(changes);
-        return loop.nanoTime() - startNanos;
+    /** One write, which runs beside the loop and ends on it. */
+    private final class Write implements Runnable {
+        private final SegmentLog log;
+        private final LogBatch changes;
+        private final List<Step> steps;
+        private final long begunNanos = loop.nanoTime();
+        private long tookNanos;
+        private @Nullable Runnable failure;
+
+        Write(SegmentLog log, LogBatch changes, List<Step> steps) {
+            this.log = log;
+            this.changes = changes;
+            this.steps = steps;
+        }
+
+        @Override
+        public void run() {
+            long startNanos = loop.nanoTime();
+            try {
+                log.write(changes);
+            } catch (RuntimeException | Error failed) {
+                failure = () -> {
+                    throw failed;
+                };
+            }
+            tookNanos = loop.nanoTime() - startNanos;
+        }
+
+        void end() {
+            if (failure != null) {
+                failure.run();
+            }
+            underWay = null;
+            latestNanos = Math.min(tookNanos, sampleNanosMax);
+            averageNanos += (latestNanos - averageNanos) / AVERAGE_PARTS;
+            written.accept(steps);
+            writeWaiting(log);
+            resumed.run();
+        }
     }
 
-    private void observe(long nanos) {
-        averageNanos += (nanos - averageNanos) / AVERAGE_PARTS;
+    @Override
+    public long task() {
+        return underWay == null ? IDLE : writes;
+    }
+
+    /** How long a write can be expected to take, by those before. */
+    long usualNanos() {
+        return Math.max(averageNanos, latestNanos);
+    }
+
+    /** The age of the write under way; 0 if there is none. */
+    long underWayNanos() {
+        return underWay == null ? 0 : loop.nanoTime() - underWay.begunNanos;
+    }
+
+    /** Whether as many steps wait as may. */
+    boolean isFull() {
+        return waiting.size() >= WAITING_MAX;
     }
 }

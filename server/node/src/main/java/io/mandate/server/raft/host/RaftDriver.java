@@ -5,6 +5,8 @@ import io.mandate.raft.Message;
 import io.mandate.raft.Message.AppendResponse;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.SegmentLog;
+import io.mandate.server.loop.Stalls;
+import io.mandate.server.loop.Watched;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.MembershipService;
@@ -74,6 +76,7 @@ public final class RaftDriver {
 
     private final PeerFrames frames;
     private final LogWrites writes;
+    private final StallDetector detector;
 
     /** Null before the start and after the end. */
     private @Nullable SegmentLog log;
@@ -84,7 +87,7 @@ public final class RaftDriver {
     /** Null until {@link #drain} is called. */
     private @Nullable CompletableFuture<Void> drained;
 
-    /** Makes each part from those before it, so none of them knows the driver. */
+    /** Makes each part from those before it. */
     private RaftDriver(
             ReplicaOptions options,
             PeerVersions versions,
@@ -112,7 +115,9 @@ public final class RaftDriver {
         this.placement = new LeaderPlacement(self, network, tasks, groups, probe);
         PeerFrames outgoing = new PeerFrames(network, loop);
         this.frames = outgoing;
-        this.writes = new LogWrites(tasks, logWriter, steps -> written(outgoing, steps));
+        long sampleNanosMax = TimeUnit.MILLISECONDS.toNanos(2 * options.settings().electionTimeoutMillis());
+        this.writes = new LogWrites(tasks, logWriter, sampleNanosMax, steps -> written(outgoing, steps), this::resume);
+        this.detector = new StallDetector(options, network, tasks, groups, writes);
     }
 
     /**
@@ -156,6 +161,15 @@ public final class RaftDriver {
         return groups.get(number);
     }
 
+    /** Makes the node give way if this thread stalls. The writer of the log is always watched. */
+    void watch(String thread, StallDetector.Duty duty, Watched watched) {
+        tasks.execute(() -> detector.watch(thread, duty, watched));
+    }
+
+    Stalls stalls() {
+        return tasks.stalls();
+    }
+
     /** Completes with the reason if a group, or the log, fails; the node is then unusable. */
     public CompletableFuture<String> failure() {
         return tasks.failure();
@@ -176,7 +190,7 @@ public final class RaftDriver {
      */
     public void start(SegmentLog opened, Configuration initial) {
         groups.forEach(group -> group.start(opened, initial, random));
-        probe.handleCalls();
+        detector.handleCalls();
         changes.handleCalls();
         reconciler.handleCalls();
         tasks.execute(() -> {
@@ -215,7 +229,9 @@ public final class RaftDriver {
             if (message instanceof AppendResponse response) {
                 frames.answered(response, nowNanos);
             }
-            tasks.handle(() -> groups.get(group).receive(message, nowNanos));
+            if (!detector.isCongested() || replicas.get(group).leads()) {
+                tasks.handle(() -> groups.get(group).receive(message, nowNanos));
+            }
         }
         tasks.wake();
     }
@@ -231,7 +247,20 @@ public final class RaftDriver {
 
     private void turn(SegmentLog opened) {
         long nowNanos = loop.nanoTime();
+        detector.tick(nowNanos);
         groups.forEach(group -> group.begin(nowNanos));
+        takeSteps(opened, nowNanos);
+    }
+
+    /** A write has ended: what follows from it need not wait for the next turn. */
+    private void resume() {
+        SegmentLog opened = log;
+        if (opened != null) {
+            takeSteps(opened, loop.nanoTime());
+        }
+    }
+
+    private void takeSteps(SegmentLog opened, long nowNanos) {
         for (List<Step> steps = nextSteps(groups); !steps.isEmpty(); steps = nextSteps(groupsOf(steps))) {
             for (Step step : steps) {
                 frames.add(step.group().number(), step.ready().messages());
@@ -274,7 +303,7 @@ public final class RaftDriver {
 
     /** Sets the timer for what is due next, unless it fires earlier anyway. */
     private void scheduleNext(long nowNanos) {
-        long dueNanos = nowNanos + TimeUnit.SECONDS.toNanos(1);
+        long dueNanos = detector.dueNanos(nowNanos + TimeUnit.SECONDS.toNanos(1));
         for (RaftGroup group : groups) {
             dueNanos = earlier(dueNanos, group.dueNanos());
             if (group.hasWaiting()) {

@@ -1,8 +1,12 @@
 package io.mandate.server.raft.host;
 
 import io.mandate.raft.Configuration;
+import io.mandate.server.log.LogDisk;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.loop.Stalls;
+import io.mandate.server.loop.Watched;
+import io.mandate.server.loop.WatchedExecutor;
 import io.mandate.server.loop.WorkerPools;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Histogram;
@@ -16,15 +20,14 @@ import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.identity.JoinHandshake;
+import io.mandate.server.raft.loop.LoopWatchdog;
 import io.mandate.server.raft.loop.NettyLoop;
+import io.mandate.server.raft.loop.RelievedEventLoop;
 import io.mandate.server.raft.transport.PeerListener;
 import io.mandate.server.raft.transport.PeerTransport;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportMeters;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SingleThreadEventLoop;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,8 +36,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,16 +58,21 @@ public final class RaftHost implements AutoCloseable {
     /** For the requests that were held during the hand-over: the next leader needs a few forces of its log. */
     private static final long DRAIN_MILLIS_MAX = 1_000;
 
-    /** How long a stop waits for the loop, which a disk that does not respond can block. */
+    /** How long a stop waits for the loop, which may be stuck. */
     private static final long LOOP_MILLIS_MAX = 1_000;
+
+    /** How long a stop waits for the last write of the log. */
+    private static final long DISK_MILLIS_MAX = 2_000;
+
+    private static final ThreadFactory CLOSERS = new DefaultThreadFactory("closing", true);
 
     private static final int REPORTS_WAITING_MAX = 1_000;
     private static final long REPORT_MILLIS_MAX = 1_000;
 
     private final ReplicaOptions options;
     private final Identity identity;
-    private final EventLoopGroup loops;
-    private final SingleThreadEventLoop loop;
+    private final RelievedEventLoop loop;
+    private final LoopWatchdog watchdog;
     private final PeerTransport transport;
     private final Histogram logForces = SegmentLog.forceDurations();
     private final ThreadPoolExecutor background;
@@ -73,6 +83,7 @@ public final class RaftHost implements AutoCloseable {
     private final ThreadPoolExecutor reporter = WorkerPools.bounded("reports", 1, REPORTS_WAITING_MAX);
     private final RaftDriver driver;
     private @Nullable SegmentLog log;
+    private UnaryOperator<LogDisk> aroundDisk = UnaryOperator.identity();
     private boolean started;
     private boolean stopped;
     private long handOverNanosLeft = TimeUnit.MILLISECONDS.toNanos(HAND_OVER_MILLIS_MAX);
@@ -92,9 +103,7 @@ public final class RaftHost implements AutoCloseable {
     RaftHost(ReplicaOptions given, PeerVersions versions) {
         this.identity = Identity.open(given);
         this.options = identity.options();
-        this.loops = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("node-loop", true), NioIoHandler.newFactory());
-        this.loop = (SingleThreadEventLoop) loops.next();
+        this.loop = new RelievedEventLoop();
         PeerAdmission admission = new PeerAdmission(identity);
         this.transport = new PeerTransport(
                 identity.hello(versions, given.peerUrl(given.ownAddress())),
@@ -104,16 +113,20 @@ public final class RaftHost implements AutoCloseable {
                 loop);
         this.background = occasionalThread("snapshots");
         this.logWriter = occasionalThread("log-writer");
+        WatchedExecutor watchedBackground = new WatchedExecutor(background);
         this.driver = RaftDriver.create(
                 options,
                 versions,
                 new NettyLoop(loop),
                 transport,
-                background,
+                watchedBackground,
                 logWriter,
                 RandomGenerator.of("L64X128MixRandom"),
                 MemoryBudget.ofThisJvm());
         admission.consult(driver.peers());
+        driver.watch("snapshots", StallDetector.Duty.BACKGROUND, watchedBackground);
+        driver.watch("peer-events", StallDetector.Duty.PEERS, transport.events());
+        this.watchdog = new LoopWatchdog(loop, driver.stalls(), options.settings().electionTimeoutMillis());
     }
 
     /** One task at a time, on a thread that ends when there is none for a while. */
@@ -131,7 +144,17 @@ public final class RaftHost implements AutoCloseable {
 
     /** The loop of this node, which others may share as long as they never block. It ends with {@link #stop}. */
     public EventLoopGroup loop() {
-        return loops;
+        return loop;
+    }
+
+    /** Makes the node give way to other members if a thread stalls that serves clients in short tasks. */
+    public void watch(String thread, Watched watched) {
+        driver.watch(thread, StallDetector.Duty.CLIENTS, watched);
+    }
+
+    /** The threads of the node that make no progress. */
+    public Stalls stalls() {
+        return driver.stalls();
     }
 
     /** Completes with the reason if a group, or the log, fails; the node is then unusable. */
@@ -202,6 +225,12 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
+    /** Starts on a disk with faults. */
+    synchronized void start(UnaryOperator<LogDisk> faults) {
+        aroundDisk = faults;
+        start();
+    }
+
     private void join() {
         try {
             transport.listen(options.listenAddress());
@@ -223,6 +252,7 @@ public final class RaftHost implements AutoCloseable {
         identity.initialize();
         Configuration initial = identity.isBootstrapped() ? Members.initialConfiguration(options) : Configuration.EMPTY;
         driver.start(opened, initial);
+        watchdog.start();
         transport.handle(0, PeerMessages.REPORT, request -> ownReport().thenApply(NodeReport::encode));
         transport.addListener(new PeerListener() {
             @Override
@@ -254,7 +284,8 @@ public final class RaftHost implements AutoCloseable {
         return SegmentLog.open(
                 logDirectory(),
                 SegmentLogOptions.forGroups(options.settings().groups(), identity.isFresh()),
-                logForces);
+                logForces,
+                aroundDisk);
     }
 
     // The end.
@@ -296,23 +327,40 @@ public final class RaftHost implements AutoCloseable {
         reporter.shutdownNow();
         background.shutdown();
         logWriter.shutdown();
-        awaitLastWrite();
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(LOOP_MILLIS_MAX);
-        SegmentLog opened = log;
-        if (opened != null) {
-            opened.close();
-        }
-        identity.close();
+        releaseDisk();
+        watchdog.close();
         LOG.info("replica-stopped member={}", Long.toHexString(options.memberId()));
     }
 
-    private void awaitLastWrite() {
-        try {
-            if (!logWriter.awaitTermination(LOOP_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
-                LOG.warn("log-write-abandoned cause=\"the disk does not respond\"");
+    /**
+     * Closing a file waits for the calls on it, so a disk that hangs is left to another thread. The directory stays
+     * locked until the last write has returned: a node that opened it earlier could be overwritten.
+     */
+    private void releaseDisk() {
+        SegmentLog opened = log;
+        Runnable release = () -> {
+            awaitWriter();
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+            if (opened != null) {
+                opened.close();
             }
+            identity.close();
+        };
+        boolean released = CompletableFuture.runAsync(release, task -> CLOSERS.newThread(task).start())
+                .thenApply(done -> true)
+                .completeOnTimeout(false, DISK_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .join();
+        if (!released) {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            LOG.warn("log-write-abandoned cause=\"the disk does not respond\"");
+        }
+    }
+
+    private void awaitWriter() {
+        try {
+            logWriter.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
         } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted before the last write of the log", interrupted);
         }
     }
 

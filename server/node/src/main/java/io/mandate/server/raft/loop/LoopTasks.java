@@ -1,5 +1,6 @@
 package io.mandate.server.raft.loop;
 
+import io.mandate.server.loop.Stalls;
 import io.mandate.server.raft.NodeLoop;
 import io.mandate.server.raft.ReplicationException;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ public final class LoopTasks {
     private final Logger log;
     private final LoopEvents events;
     private final CompletableFuture<String> failure = new CompletableFuture<>();
+    private final Stalls stalls = new Stalls();
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile Runnable turn = () -> {};
     private volatile Runnable afterFailure = () -> {};
@@ -101,6 +103,16 @@ public final class LoopTasks {
             result.completeExceptionally(ReplicationException.stopping());
         }
         return result;
+    }
+
+    /** As {@link NodeLoop#executeBlocking}; {@code then} is an event, without a turn after it. Called on the loop. */
+    public void executeBlocking(Runnable call, Runnable then) {
+        loop.executeBlocking(call, () -> events.handle(then));
+    }
+
+    /** The threads of the node that make no progress. */
+    public Stalls stalls() {
+        return stalls;
     }
 
     /** Sets a timer. Its task is no event, so it may only do what is thread-safe, such as {@link #execute}. */

@@ -1,12 +1,11 @@
 package io.mandate.server.raft.loop;
 
 import io.mandate.server.raft.NodeLoop;
-import io.netty.channel.SingleThreadEventLoop;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** The event loop that also reads from the connections to the other members. */
-public record NettyLoop(SingleThreadEventLoop eventLoop) implements NodeLoop {
+public record NettyLoop(RelievedEventLoop eventLoop) implements NodeLoop {
     @Override
     public long nanoTime() {
         return System.nanoTime();
@@ -20,6 +19,11 @@ public record NettyLoop(SingleThreadEventLoop eventLoop) implements NodeLoop {
     @Override
     public void executeAfterReading(Runnable task) {
         eventLoop.executeAfterEventLoopIteration(task);
+    }
+
+    @Override
+    public void executeBlocking(Runnable call, Runnable then) {
+        eventLoop.executeBlocking(call, then);
     }
 
     @Override

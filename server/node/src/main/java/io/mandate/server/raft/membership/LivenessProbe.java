@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Asks members whether they run. A connection does not tell: that to a host that is dead, paused or cut off stays open
- * for a while. Thread-safe.
+ * for a while. A stalled member does not count as running. Thread-safe.
  */
 public final class LivenessProbe {
     private final long self;
@@ -20,11 +20,6 @@ public final class LivenessProbe {
         this.self = self;
         this.network = network;
         this.groupZero = groupZero;
-    }
-
-    /** Answers the probes of other nodes. */
-    public void handleCalls() {
-        network.handle(0, PeerMessages.IS_RUNNING, request -> CompletableFuture.completedFuture(new byte[0]));
     }
 
     /** The members that answer in time, including this one. */

@@ -3,6 +3,7 @@ package io.mandate.server.raft.placement;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.group.RaftGroup;
+import io.mandate.server.raft.leader.Slowness;
 import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.membership.LivenessProbe;
 import io.mandate.server.raft.transport.PeerNetwork;
@@ -17,13 +18,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves groups to their preferred leaders, and transfers leadership when this node stops. A member that lags, or that
- * is paused or cut off, would delay the group's writes, so it is not chosen. {@link #tick} runs on the node's loop.
+ * is stalled, paused or cut off, would delay the group's writes, so it is not chosen. {@link #tick} runs on the node's loop.
  */
 public final class LeaderPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderPlacement.class);
 
     /** A successor must answer within this time. The group serves meanwhile. */
     private static final long ANSWER_MILLIS_MAX = 250;
+
+    /** No group is moved to a member whose disk is slower: its election would take too long. */
+    private static final long SLOWNESS_NANOS_MAX = 500_000_000;
 
     /** Together as long as a node that stops waits for its hand-over. */
     private static final int ATTEMPTS_MAX = 6;
@@ -77,7 +81,8 @@ public final class LeaderPlacement {
     private void move(RaftGroup group, long target) {
         CompletableFuture<Boolean> fit =
                 group.core().configuration().isVoter(target) && group.core().keepsUp(target)
-                        ? probe.isRunning(target, ANSWER_MILLIS_MAX)
+                        ? Slowness.of(network, target, ANSWER_MILLIS_MAX)
+                                .thenApply(nanos -> nanos.orElse(Slowness.STALLED) < SLOWNESS_NANOS_MAX)
                         : CompletableFuture.completedFuture(false);
         CompletableFuture<Void> moved = fit.thenCompose(
                 isFit -> isFit && !stopping ? group.transfer().to(target) : CompletableFuture.completedFuture(null));

@@ -241,11 +241,16 @@ public final class ProposalQueue {
     /** Fails all requests, and all that are added from now on. */
     public void stop() {
         stopped = true;
-        failAdded();
+        failAll(ReplicationException.stopping());
+    }
+
+    /** Fails the requests that wait now. Those in the log may still be applied, so the failure must be indeterminate. */
+    public void failAll(ReplicationException failure) {
+        takeAdded();
         for (Proposal next = pollWaiting(); next != null; next = pollWaiting()) {
-            next.fail(ReplicationException.stopping());
+            next.fail(failure);
         }
-        appended.forEach(batch -> fail(batch.batch(), ReplicationException.stopping()));
+        appended.forEach(batch -> fail(batch.batch(), failure));
         appended.clear();
     }
 

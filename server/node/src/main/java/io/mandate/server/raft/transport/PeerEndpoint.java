@@ -1,5 +1,7 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.loop.Watched;
+import io.mandate.server.loop.WatchedExecutor;
 import io.mandate.server.meter.LineBudget;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.transport.PeerNetwork.CallHandler;
@@ -51,7 +53,8 @@ final class PeerEndpoint {
     private final PeerRules rules;
     private final @Nullable PortTls security;
     private final EventLoop eventLoop;
-    private final ExecutorService events;
+    private final ExecutorService eventThread;
+    private final WatchedExecutor events;
 
     /** At most one thread for each link: a slow name server must delay neither the loop nor the other links. */
     private final ExecutorService lookups =
@@ -79,8 +82,9 @@ final class PeerEndpoint {
         this.security = security;
         this.eventLoop = eventLoop;
         this.meters = meters;
-        this.events = new ThreadPoolExecutor(
+        this.eventThread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("peer-events", true));
+        this.events = new WatchedExecutor(eventThread);
     }
 
     void addListener(PeerListener listener) {
@@ -118,6 +122,10 @@ final class PeerEndpoint {
 
     CompletableFuture<Optional<String>> validate(PeerHello other) {
         return CompletableFuture.supplyAsync(() -> rules.rejectionReason(other), events);
+    }
+
+    Watched events() {
+        return events;
     }
 
     PeerRules rules() {
@@ -181,7 +189,7 @@ final class PeerEndpoint {
             return;
         }
         Throwable unwrapped = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
-        if (unwrapped instanceof RejectedExecutionException && events.isShutdown()) {
+        if (unwrapped instanceof RejectedExecutionException && eventThread.isShutdown()) {
             // a peer has connected while the transport is closing
             return;
         }
@@ -229,7 +237,7 @@ final class PeerEndpoint {
 
     /** Ends the threads, after the connections are closed. */
     void close() {
-        events.shutdown();
+        eventThread.shutdown();
         lookups.shutdown();
     }
 }

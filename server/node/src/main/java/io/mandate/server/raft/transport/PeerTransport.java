@@ -1,5 +1,6 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.loop.Watched;
 import io.mandate.server.tls.PortTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -177,6 +178,11 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     @Override
     public TransportMeters meters() {
         return endpoint.meters();
+    }
+
+    /** The thread that validates other nodes, which may write to the disk, and calls the listeners. */
+    public Watched events() {
+        return endpoint.events();
     }
 
     PeerEndpoint endpoint() {

@@ -44,6 +44,7 @@ final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final Map<Long, InetSocketAddress> peers = new TreeMap<>();
     private final Map<Long, RaftHost> running = new TreeMap<>();
+    private final Map<Long, HangingDisk> disks = new TreeMap<>();
     private final int groups;
     private final long snapshotCommands;
     private final long electionTimeoutMillis;
@@ -128,9 +129,13 @@ final class TestCluster implements AutoCloseable {
 
     private RaftHost start(long id, ReplicaOptions options, PeerVersions versions) {
         RaftHost host = new RaftHost(options, versions);
-        host.start();
+        host.start(disk(id)::around);
         running.put(id, host);
         return host;
+    }
+
+    HangingDisk disk(long id) {
+        return disks.computeIfAbsent(id, first -> new HangingDisk());
     }
 
     RaftHost host(long id) {
@@ -274,6 +279,7 @@ final class TestCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        disks.values().forEach(HangingDisk::resume);
         running.values().forEach(RaftHost::stop);
         running.clear();
     }

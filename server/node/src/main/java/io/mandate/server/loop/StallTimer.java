@@ -1,0 +1,63 @@
+package io.mandate.server.loop;
+
+/**
+ * Measures for how long a thread has been at one task, by looking at it again and again. The time between two looks
+ * counts up to a bound only. A pause of the whole process, or a wait for a core, delays the observer too, and so does
+ * not pass for a stall. Confined to the observer's thread.
+ */
+public final class StallTimer {
+    /** A short task that shows activity may take so many times as long as it may be blocked. */
+    private static final int ACTIVE_FACTOR = 10;
+
+    private final Watched watched;
+    private final long stepNanosMax;
+    private final ThreadActivity activity = new ThreadActivity();
+    private long task = Watched.IDLE;
+    private long lookedNanos;
+    private long taskNanos;
+    private long blockedNanos;
+
+    /** @param stepNanosMax the most that counts of the time between two looks */
+    public StallTimer(Watched watched, long stepNanosMax) {
+        this.watched = watched;
+        this.stepNanosMax = stepNanosMax;
+    }
+
+    /** Returns whether the thread is still at the task of the last look. */
+    public boolean look(long nowNanos) {
+        long present = watched.task();
+        long stepNanos = observedNanos(nowNanos - lookedNanos);
+        Thread thread = present == Watched.IDLE ? null : watched.thread();
+        boolean worked = thread != null && activity.hasWorked(thread, stepNanos);
+        boolean same = present != Watched.IDLE && present == task;
+        taskNanos = same ? taskNanos + stepNanos : 0;
+        blockedNanos = same && !worked ? blockedNanos + stepNanos : 0;
+        task = present;
+        lookedNanos = nowNanos;
+        return same;
+    }
+
+    private long observedNanos(long elapsedNanos) {
+        return Math.min(elapsedNanos, stepNanosMax);
+    }
+
+    /** Whether the thread had a task at the last look. */
+    public boolean isBusy() {
+        return task != Watched.IDLE;
+    }
+
+    /** Whether a thread whose tasks are short has been blocked for {@code blockedNanosMax}, or spins. */
+    public boolean isStuck(long blockedNanosMax) {
+        return blockedNanos >= blockedNanosMax || taskNanos >= ACTIVE_FACTOR * blockedNanosMax;
+    }
+
+    /** For how long the thread has been at its task. */
+    public long taskNanos() {
+        return taskNanos;
+    }
+
+    /** For how long it has shown no activity within that task. */
+    public long blockedNanos() {
+        return blockedNanos;
+    }
+}

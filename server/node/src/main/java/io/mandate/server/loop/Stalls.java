@@ -1,0 +1,56 @@
+package io.mandate.server.loop;
+
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stalled threads of a node, for its log, health checks, metrics and clients. Thread-safe, if each stalled thread
+ * has one observer. It takes no lock: the log may be on the disk that hangs.
+ */
+public final class Stalls {
+    private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
+
+    private final Map<String, Stall> present = new ConcurrentHashMap<>();
+    private final LongAdder count = new LongAdder();
+
+    /** Notes that a thread is stalled, or still is. */
+    public void stalled(Stall stall, long forNanos) {
+        if (present.put(stall.thread(), stall) == null) {
+            count.increment();
+            LOG.warn(
+                    "stalled thread={} for-millis={} remedy=\"check the disk of the data directory; if that is sound,"
+                            + " take a thread dump and restart the node\"",
+                    stall.thread(),
+                    TimeUnit.NANOSECONDS.toMillis(forNanos));
+        }
+    }
+
+    /** Notes that a thread is not stalled. */
+    public void running(String thread) {
+        if (!present.isEmpty() && present.remove(thread) != null) {
+            LOG.info("stall-ended thread={}", thread);
+        }
+    }
+
+    public boolean isStalled(String thread) {
+        return present.containsKey(thread);
+    }
+
+    /** The stall that matters most to clients. */
+    public Optional<Stall> worst() {
+        return present.isEmpty()
+                ? Optional.empty()
+                : present.values().stream().max(Comparator.comparing(Stall::refusesClients));
+    }
+
+    /** The number of stalls since the start. */
+    public long count() {
+        return count.sum();
+    }
+}

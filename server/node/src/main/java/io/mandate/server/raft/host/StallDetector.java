@@ -1,0 +1,260 @@
+package io.mandate.server.raft.host;
+
+import io.mandate.server.loop.Stall;
+import io.mandate.server.loop.StallTimer;
+import io.mandate.server.loop.Stalls;
+import io.mandate.server.loop.Watched;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.group.RaftGroup;
+import io.mandate.server.raft.leader.Slowness;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.transport.PeerNetwork;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the threads of a node that make no progress, and makes the node give way to members that do. Confined to the
+ * loop, which {@link io.mandate.server.raft.loop.LoopWatchdog} watches in turn.
+ *
+ * <p>A thread is <em>overdue</em> when it has been blocked for an election timeout. The node then asks the other voters
+ * for their {@link Slowness}. While a majority without it is much quicker, the node is <em>withdrawn</em>: it resigns
+ * from all groups, does not campaign, and refuses its clients. Without such a majority nobody could do better, so it
+ * serves what it can. That is the case of a single node, and of disks that are all slow.
+ */
+final class StallDetector {
+    private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
+
+    private static final int LOOKS_PER_TIMEOUT = 8;
+
+    /** A delay means something only if it is so many times that of other members, or of the writes before. */
+    private static final int CONTRAST = 3;
+
+    /** In election timeouts, if nobody waits for it: the fsync of a large snapshot may take many seconds. */
+    private static final int BACKGROUND_TIMEOUTS = 20;
+
+    /** What depends on a thread. */
+    enum Duty {
+        /** The log: every write. */
+        LOG,
+        /** Calls of clients; its tasks are short. */
+        CLIENTS,
+        /** New connections to other members. */
+        PEERS,
+        /** Snapshots, and members that catch up; its tasks may be long. */
+        BACKGROUND
+    }
+
+    private static final class Part {
+        final String thread;
+        final Duty duty;
+        final StallTimer timer;
+
+        /** Until its task ends, also if nobody waits for that any more. */
+        boolean overdue;
+
+        Part(String thread, Duty duty, StallTimer timer) {
+            this.thread = thread;
+            this.duty = duty;
+            this.timer = timer;
+        }
+
+        boolean servesClients() {
+            return duty == Duty.LOG || duty == Duty.CLIENTS;
+        }
+    }
+
+    private final long self;
+    private final long timeoutNanos;
+    private final long requestTimeoutNanos;
+    private final PeerNetwork network;
+    private final LoopTasks loop;
+    private final Stalls stalls;
+    private final List<RaftGroup> groups;
+    private final LogWrites writes;
+    private final Part log;
+    private final List<Part> parts = new ArrayList<>();
+
+    /** The latest answers of the other voters, while a thread is overdue. */
+    private final Map<Long, Long> slowness = new TreeMap<>();
+
+    private final Set<Long> asked = new HashSet<>();
+    private long nextLookNanos;
+    private boolean busy;
+    private boolean withdrawn;
+    private @Nullable ReplicationException refusalOfWrites;
+    private @Nullable ReplicationException refusalOfReads;
+
+    StallDetector(
+            ReplicaOptions options, PeerNetwork network, LoopTasks loop, List<RaftGroup> groups, LogWrites writes) {
+        this.self = options.memberId();
+        this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(options.settings().electionTimeoutMillis());
+        this.requestTimeoutNanos =
+                TimeUnit.MILLISECONDS.toNanos(options.settings().requestTimeoutMillis());
+        this.network = network;
+        this.loop = loop;
+        this.stalls = loop.stalls();
+        this.groups = groups;
+        this.writes = writes;
+        this.nextLookNanos = loop.nanoTime();
+        this.log = new Part("log-writer", Duty.LOG, timer(writes));
+        parts.add(log);
+    }
+
+    private StallTimer timer(Watched watched) {
+        return new StallTimer(watched, 2 * timeoutNanos / LOOKS_PER_TIMEOUT);
+    }
+
+    void watch(String thread, Duty duty, Watched watched) {
+        parts.add(new Part(thread, duty, timer(watched)));
+    }
+
+    /** Answers other members. */
+    void handleCalls() {
+        Slowness.answer(network, this::ownSlowness);
+    }
+
+    private long ownSlowness() {
+        long nanos = Math.max(writes.usualNanos(), writes.underWayNanos());
+        for (Part part : parts) {
+            if (stalls.isStalled(part.thread)) {
+                return Slowness.STALLED;
+            }
+            if (part.duty == Duty.CLIENTS) {
+                nanos = Math.max(nanos, part.timer.blockedNanos());
+            }
+        }
+        return nanos;
+    }
+
+    /** Is called at the beginning of each turn. */
+    void tick(long nowNanos) {
+        if (nowNanos - nextLookNanos >= 0) {
+            nextLookNanos = nowNanos + timeoutNanos / LOOKS_PER_TIMEOUT;
+            look(nowNanos);
+        }
+        if (refusalOfWrites != null) {
+            for (RaftGroup group : groups) {
+                group.failProposals(refusalOfWrites);
+                if (refusalOfReads != null) {
+                    group.failReads(refusalOfReads);
+                }
+            }
+        }
+    }
+
+    /** When a turn is needed for the next look; an idle node needs none before {@code otherwiseNanos}. */
+    long dueNanos(long otherwiseNanos) {
+        return busy && nextLookNanos - otherwiseNanos < 0 ? nextLookNanos : otherwiseNanos;
+    }
+
+    /** Whether messages of leaders must be dropped, because their answers have waited for the disk for too long. */
+    boolean isCongested() {
+        return log.overdue && writes.isFull();
+    }
+
+    private void look(long nowNanos) {
+        busy = false;
+        for (Part part : parts) {
+            boolean sameTask = part.timer.look(nowNanos);
+            part.overdue = sameTask && (part.overdue || isOverdue(part));
+            busy |= part.timer.isBusy();
+        }
+        if (overdueNanos() == 0) {
+            slowness.clear();
+        } else {
+            askVoters();
+        }
+        decide(nowNanos);
+    }
+
+    private boolean isOverdue(Part part) {
+        return switch (part.duty) {
+            case LOG, CLIENTS, PEERS -> part.timer.isStuck(timeoutNanos);
+            case BACKGROUND -> {
+                boolean awaited = groups.stream().anyMatch(group -> group.core().awaitsBackground());
+                yield part.timer.blockedNanos() >= (awaited ? 1 : BACKGROUND_TIMEOUTS) * timeoutNanos;
+            }
+        };
+    }
+
+    /** The longest time for which an overdue thread has been at its task; 0 if none is overdue. */
+    private long overdueNanos() {
+        long nanos = 0;
+        for (Part part : parts) {
+            nanos = Math.max(nanos, part.overdue ? part.timer.taskNanos() : 0);
+        }
+        return nanos;
+    }
+
+    private List<Long> voters() {
+        return groups.get(0).core().configuration().voters();
+    }
+
+    private void askVoters() {
+        for (long voter : voters()) {
+            if (voter != self && asked.add(voter)) {
+                Slowness.of(network, voter, TimeUnit.NANOSECONDS.toMillis(timeoutNanos))
+                        .thenAccept(nanos -> loop.execute(() -> answered(voter, nanos.orElse(Slowness.STALLED))));
+            }
+        }
+    }
+
+    private void answered(long voter, long nanos) {
+        asked.remove(voter);
+        slowness.put(voter, nanos);
+        decide(loop.nanoTime());
+    }
+
+    private void decide(long nowNanos) {
+        long overdueNanos = overdueNanos();
+        List<Long> quicker = overdueNanos == 0
+                ? List.of()
+                : voters().stream()
+                        .filter(voter -> slowness.getOrDefault(voter, Slowness.STALLED) <= overdueNanos / CONTRAST)
+                        .toList();
+        boolean withdrew = withdrawn;
+        withdrawn = mustGiveWay(quicker);
+        if (withdrawn) {
+            groups.forEach(group -> group.core().withdraw(quicker, nowNanos));
+        } else if (withdrew) {
+            groups.forEach(group -> group.core().rejoin());
+        }
+        refusalOfWrites = null;
+        refusalOfReads = null;
+        parts.forEach(this::report);
+        if (withdrawn != withdrew) {
+            LOG.info(withdrawn ? "withdrawn cause=\"a majority without this node is not stalled\"" : "rejoined");
+        }
+    }
+
+    /** A stalled member gives way if, and only if, the others can do without it. */
+    private boolean mustGiveWay(List<Long> quickerVoters) {
+        return quickerVoters.size() > voters().size() / 2;
+    }
+
+    private void report(Part part) {
+        long taskNanos = part.timer.taskNanos();
+        boolean usual = part == log && taskNanos < CONTRAST * writes.usualNanos();
+        if (!part.overdue || (usual && !withdrawn)) {
+            stalls.running(part.thread);
+            return;
+        }
+        Stall stall = new Stall(part.thread, withdrawn && part.servesClients());
+        if (stall.refusesClients()) {
+            refusalOfReads = new ReplicationException(ReplicationException.Kind.LEADER_CHANGED, stall.description());
+            refusalOfWrites = refusalOfReads;
+        } else if (part == log && taskNanos >= requestTimeoutNanos) {
+            refusalOfWrites = new ReplicationException(ReplicationException.Kind.TIMED_OUT, stall.description());
+        }
+        stalls.stalled(stall, taskNanos);
+    }
+}

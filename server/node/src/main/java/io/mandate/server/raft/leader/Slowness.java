@@ -1,0 +1,50 @@
+package io.mandate.server.raft.leader;
+
+import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.transport.PeerNetwork;
+import io.mandate.server.raft.transport.PeerVersions;
+import io.mandate.server.raft.transport.TransportException;
+import java.nio.ByteBuffer;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * The call by which members learn who is fit to lead. A member's slowness is the time, in nanoseconds, that a write of
+ * its log takes at present, or for which another of its threads is blocked. Thread-safe.
+ *
+ * <p>An empty request only asks whether the member runs, and a stalled member fails it. From protocol 3 on, a request of
+ * one byte asks for the slowness, which is answered in eight.
+ */
+public final class Slowness {
+    /** The slowness of a member that is stalled. */
+    public static final long STALLED = Long.MAX_VALUE;
+
+    private Slowness() {}
+
+    /** Answers other members; {@code own} is asked on the node's loop. */
+    public static void answer(PeerNetwork network, LongSupplier own) {
+        network.handle(0, PeerMessages.IS_RUNNING, request -> {
+            long nanos = own.getAsLong();
+            if (request.length > 0) {
+                return CompletableFuture.completedFuture(
+                        ByteBuffer.allocate(Long.BYTES).putLong(nanos).array());
+            }
+            return nanos == STALLED
+                    ? CompletableFuture.failedFuture(new TransportException("the member is stalled"))
+                    : CompletableFuture.completedFuture(new byte[0]);
+        });
+    }
+
+    /** Completes with a member's slowness: 0 if it cannot be asked for it but runs, none if it does not answer. */
+    public static CompletableFuture<OptionalLong> of(PeerNetwork network, long member, long answerMillisMax) {
+        byte[] request = new byte[network.commonVersion() >= PeerVersions.V3 ? 1 : 0];
+        return network.call(member, 0, PeerMessages.IS_RUNNING, request, answerMillisMax)
+                .handle((answer, failure) -> answer == null
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(
+                                answer.length < Long.BYTES
+                                        ? 0
+                                        : ByteBuffer.wrap(answer).getLong()));
+    }
+}

@@ -1,0 +1,162 @@
+package io.mandate.server.raft.host;
+
+import static io.mandate.server.Eventually.eventually;
+import static io.mandate.server.raft.host.TestCluster.id;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.loop.Stall;
+import io.mandate.server.loop.WatchedExecutor;
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.ReplicationException.Kind;
+import io.mandate.server.raft.group.RaftReplica;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member whose disk or thread makes no progress gives way, but only to members that do. */
+@Tag("integration")
+@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class StallTest {
+    @TempDir
+    Path directory;
+
+    private TestCluster cluster(int size) {
+        return new TestCluster(directory, size, 1_000_000).startAll();
+    }
+
+    private static CompletableFuture<Outcome> write(RaftReplica replica) {
+        return replica.propose(Request.of(TxnOperation.Put.of(Bytes.utf8("a"), Bytes.utf8("1"))));
+    }
+
+    private static void assertFails(CompletableFuture<?> request, Kind kind) {
+        assertThatThrownBy(() -> TestCluster.get(request))
+                .hasMessageContaining("is stalled")
+                .extracting(ReplicationException::kindOf)
+                .isEqualTo(kind);
+    }
+
+    private static RaftReplica successorOf(RaftReplica stalled, TestCluster cluster) {
+        return eventually(
+                        "another leader",
+                        () -> cluster.all().stream()
+                                .filter(other -> other != stalled && other.leads())
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    @Test
+    void aLeaderWhoseDiskHangsGivesWayRefusesItsClientsAndReturnsWithItsDisk() {
+        try (TestCluster cluster = cluster(3)) {
+            RaftReplica stalled = cluster.leader();
+            TestCluster.put(stalled, "a", "0");
+            cluster.disk(id(stalled)).hang();
+
+            assertFails(write(stalled), Kind.LEADER_CHANGED);
+
+            RaftReplica successor = successorOf(stalled, cluster);
+            TestCluster.put(successor, "b", "2");
+            assertThat(stalled.stall()).contains(new Stall("log-writer", true));
+            assertFails(stalled.readBarrier(), Kind.LEADER_CHANGED);
+            assertFails(successor.moveLeader(id(stalled)), Kind.BAD_TRANSFEREE);
+
+            cluster.disk(id(stalled)).resume();
+            eventually("the end of the stall", () -> stalled.stall().isEmpty());
+            assertThat(TestCluster.read(stalled, "b")).isEqualTo("2");
+            TestCluster.get(successor.moveLeader(id(stalled)));
+        }
+    }
+
+    @Test
+    void aLeaderWhoseLeaseThreadIsBlockedGivesWay() {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        try (TestCluster cluster = cluster(3)) {
+            RaftReplica stalled = cluster.leader();
+            WatchedExecutor thread = new WatchedExecutor(task -> new Thread(task).start());
+            cluster.host(id(stalled)).watch("lease-keeper", thread);
+
+            thread.execute(unblocked::join);
+
+            successorOf(stalled, cluster);
+            assertThat(stalled.stall()).contains(new Stall("lease-keeper", true));
+        } finally {
+            unblocked.complete(null);
+        }
+    }
+
+    @Test
+    void whenAllDisksHangTheLeaderStaysAndServesReads() {
+        try (TestCluster cluster = cluster(3)) {
+            RaftReplica leader = cluster.leader();
+            TestCluster.put(leader, "a", "0");
+            cluster.all().forEach(replica -> TestCluster.read(replica, "a"));
+            long term = leader.term();
+            List<HangingDisk> disks =
+                    cluster.all().stream().map(replica -> cluster.disk(id(replica))).toList();
+            disks.forEach(HangingDisk::hang);
+
+            write(leader);
+
+            eventually("all to report a stall", () -> cluster.all().stream()
+                    .allMatch(replica -> replica.stall().isPresent()));
+            for (RaftReplica replica : cluster.all()) {
+                assertThat(TestCluster.read(replica, "a")).isEqualTo("0");
+                assertThat(replica.stall()).contains(new Stall("log-writer", false));
+                assertThat(replica.term()).isEqualTo(term);
+            }
+        }
+    }
+
+    @Test
+    void aSingleNodeWhoseDiskHangsServesReadsAndStopsButKeepsItsDirectoryLocked() {
+        try (TestCluster cluster = cluster(1)) {
+            RaftReplica only = cluster.leader();
+            TestCluster.put(only, "a", "0");
+            cluster.disk(1).hang();
+            write(only);
+            eventually("a stall", () -> only.stall().isPresent());
+            assertThat(TestCluster.read(only, "a")).isEqualTo("0");
+            assertThat(cluster.host(1).stalls().count()).isPositive();
+
+            cluster.stop(1);
+
+            assertThatThrownBy(() -> cluster.start(1, false)).isInstanceOf(IdentityException.class);
+            cluster.disk(1).resume();
+            eventually("the release of the directory", () -> starts(cluster));
+        }
+    }
+
+    private static boolean starts(TestCluster cluster) {
+        try {
+            cluster.start(1, false);
+            return true;
+        } catch (IdentityException inUse) {
+            return false;
+        }
+    }
+
+    @Test
+    void aLoopThatIsStuckIsReported() {
+        try (TestCluster cluster = cluster(1)) {
+            RaftReplica only = cluster.leader();
+            CompletableFuture<Void> resumed = cluster.pause(1);
+            try {
+                eventually("a stall", () -> only.stall().equals(Optional.of(new Stall("node-loop", true))));
+            } finally {
+                resumed.complete(null);
+            }
+            eventually("its end", () -> only.stall().isEmpty());
+        }
+    }
+}
