@@ -14,6 +14,7 @@ import io.mandate.server.etcd.auth.AuditInterceptor;
 import io.mandate.server.etcd.auth.AuthService;
 import io.mandate.server.etcd.auth.Logins;
 import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.ElectionWait;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
@@ -73,6 +74,7 @@ public final class EtcdApi implements AutoCloseable {
             WorkerPools.bounded("passwords", WorkerPools.HALF_OF_PROCESSORS, LOGINS_WAITING_MAX);
     private final ThreadPoolExecutor signatures = WorkerPools.bounded("signatures", 1, LOGINS_WAITING_MAX);
     private final List<Replica> replicas;
+    private final List<ElectionWait> electionWaits;
     private final AccessControl access;
     private final Logins logins;
     private final Consoles consoles;
@@ -116,8 +118,15 @@ public final class EtcdApi implements AutoCloseable {
         List<RequireLeaderStreams> requireLeaderStreams = groups.stream()
                 .map(group -> new RequireLeaderStreams(group.replica))
                 .toList();
+        List<ElectionWait> waits = groups.stream()
+                .map(group -> new ElectionWait(group.replica, scheduler, groups.size()))
+                .toList();
+        this.electionWaits = waits;
         scheduler.scheduleWithFixedDelay(
-                () -> requireLeaderStreams.forEach(RequireLeaderStreams::check),
+                () -> {
+                    waits.forEach(ElectionWait::check);
+                    requireLeaderStreams.forEach(RequireLeaderStreams::check);
+                },
                 raft.electionTimeoutMillis(),
                 raft.electionTimeoutMillis(),
                 TimeUnit.MILLISECONDS);
@@ -144,7 +153,7 @@ public final class EtcdApi implements AutoCloseable {
             EtcdApiOptions options,
             ScheduledExecutorService scheduler) {
         List<ServerInterceptor> innermostFirst =
-                new ArrayList<>(List.of(new RequestMetadata(group.replica, replicas.size())));
+                new ArrayList<>(List.of(new RequestMetadata(group.replica, replicas.size()), electionWaits.get(number)));
         if (audit != null) {
             innermostFirst.add(new AuditInterceptor(audit, access, number));
         }
@@ -170,7 +179,7 @@ public final class EtcdApi implements AutoCloseable {
                         new AuthService(
                                 replicas, new Writes(replicas.get(0), groupQuotaBytes), access, logins, headers),
                         new ElectionService(replica, hub, access, headers, writes, requireLeaderStreams),
-                        new LockService(replica, hub, access, headers, writes),
+                        new LockService(replica, hub, access, headers, writes, requireLeaderStreams),
                         consoles.service(replica, group.keeper),
                         new HealthStatusManager().getHealthService())
                 .map(service -> ServerInterceptors.intercept(service, innermostFirst))

@@ -6,6 +6,7 @@ import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.loop.Stall;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.Replica.LeaderCall;
 import io.mandate.server.raft.ReplicaStatus;
@@ -13,6 +14,7 @@ import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
 import io.mandate.server.raft.StateMachineListener;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +41,8 @@ final class MemoryReplica implements Replica {
     private volatile boolean leaderKnown = true;
     volatile boolean caughtUp = true;
     volatile boolean hasFailed;
+    volatile boolean reachesMajority;
+    volatile @Nullable Stall stall;
 
     /** Whether the caller of the latest proposal that can be abandoned has left. */
     volatile BooleanSupplier abandoned = () -> false;
@@ -102,6 +106,16 @@ final class MemoryReplica implements Replica {
     public CompletableFuture<Outcome> propose(Request request, int bytes, BooleanSupplier callerHasLeft) {
         abandoned = callerHasLeft;
         return propose(request, bytes);
+    }
+
+    @Override
+    public Optional<Stall> stall() {
+        return Optional.ofNullable(stall);
+    }
+
+    @Override
+    public boolean reachesMajority() {
+        return reachesMajority;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.RequestRules;
+import io.mandate.server.loop.Stall;
 import io.mandate.server.meter.GoNames;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicationException;
@@ -55,6 +56,11 @@ public final class EtcdErrors {
     public static final Status TOO_MANY_REQUESTS = Status.UNKNOWN.withDescription("etcdserver: too many requests");
 
     private EtcdErrors() {}
+
+    /** Not "no leader", at which etcd's client ends its watches instead of resuming them on another member. */
+    public static Status of(Stall stall) {
+        return Status.UNAVAILABLE.withDescription("mandate: " + stall.description() + ": use another member");
+    }
 
     private static Status invalid(String text) {
         return Status.INVALID_ARGUMENT.withDescription("etcdserver: " + text);

@@ -14,8 +14,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.mandate.etcdapi.AuthGrpc;
+import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.keyspace.api.Request.RequestId;
 import io.mandate.server.etcd.GroupDispatch;
+import io.mandate.server.loop.Stall;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicationException;
 import java.util.OptionalLong;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Validates a call's metadata and puts its values into the gRPC context, where the services read them.
  *
  * <ul>
- *   <li>{@code hasleader: true} (etcd): the call fails while there is no leader, instead of waiting.
+ *   <li>{@code hasleader: true} (etcd): the call fails if there is no leader after {@link ElectionWait}.
  *   <li>{@code token} or {@code authorization} (etcd): see {@link Credentials}.
  *   <li>{@code mandate-request-id: LEASE/SEQUENCE}: apply this command once, however often it is sent; the lease, in
  *       hexadecimal, is the client session.
@@ -75,6 +77,10 @@ public final class RequestMetadata implements ServerInterceptor {
         return REQUIRES_LEADER.get() != null;
     }
 
+    static boolean requiresLeader(Metadata metadata) {
+        return "true".equals(metadata.get(HAS_LEADER));
+    }
+
     public static @Nullable RequestId requestId() {
         return ID.get();
     }
@@ -90,11 +96,15 @@ public final class RequestMetadata implements ServerInterceptor {
         if (replica.hasFailed()) {
             return refuse(call, EtcdErrors.of(ReplicationException.Kind.STOPPED));
         }
+        Stall stall = replica.stall().orElse(null);
+        if (stall != null && stall.refusesClients() && !isForOperators(call)) {
+            return refuse(call, EtcdErrors.of(stall));
+        }
         if (replica.keyspace().isRecovering()) {
             return refuse(call, EtcdErrors.NO_LEADER); // the first leader finishes the recovery
         }
         Context context = withCredentials(call, metadata);
-        if ("true".equals(metadata.get(HAS_LEADER))) {
+        if (requiresLeader(metadata)) {
             if (!replica.status().hasLeader()) {
                 return refuse(call, EtcdErrors.NO_LEADER);
             }
@@ -127,6 +137,13 @@ public final class RequestMetadata implements ServerInterceptor {
         return context == Context.current()
                 ? next.startCall(identified, metadata)
                 : Contexts.interceptCall(context, identified, metadata, next);
+    }
+
+    /** What a stalled member still answers, so that an operator can see what is wrong. */
+    private static boolean isForOperators(ServerCall<?, ?> call) {
+        return call.getMethodDescriptor()
+                .getFullMethodName()
+                .equals(MaintenanceGrpc.getStatusMethod().getFullMethodName());
     }
 
     /** A call without credentials needs no context of its own, but for a login, which is throttled by its address. */

@@ -104,6 +104,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         if (!status.hasLeader()) {
             response.addErrors(EtcdErrors.NO_LEADER.getDescription());
         }
+        replica.stall().ifPresent(stall -> response.addErrors(EtcdErrors.of(stall).getDescription()));
         keyspace.alarms()
                 .forEach(alarm -> response.addErrors(
                         "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + wire(alarm.kind()) + " "));

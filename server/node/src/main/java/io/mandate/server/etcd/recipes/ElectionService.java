@@ -90,6 +90,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         if (!waiting.admit(elected)) {
             return;
         }
+        requireLeaderStreams.addQueued(status -> elected.completeExceptionally(status.asRuntimeException()));
         Recipes recipes = recipes();
         recipes.leaseFor(RecipeKeys.all(request.getName()), request.getLease())
                 .thenCompose(leaseId -> createCandidacy(recipes, request, leaseId))

@@ -17,6 +17,7 @@ import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.watch.WatchHub;
@@ -35,9 +36,11 @@ public final class LockService extends LockGrpc.LockImplBase {
     private final PredecessorWatch predecessors;
     private final AccessControl access;
     private final Headers headers;
+    private final RequireLeaderStreams streams;
     private final WaitingCalls waiting = new WaitingCalls(WaitingCalls.MAX);
 
-    public LockService(Replica replica, WatchHub hub, AccessControl access, Headers headers, Writes writes) {
+    public LockService(Replica replica, WatchHub hub, AccessControl access, Headers headers, Writes writes, RequireLeaderStreams streams) {
+        this.streams = streams;
         this.writes = writes;
         this.replica = replica;
         this.predecessors = new PredecessorWatch(replica, hub);
@@ -61,6 +64,7 @@ public final class LockService extends LockGrpc.LockImplBase {
         if (!waiting.admit(held)) {
             return;
         }
+        streams.addQueued(status -> held.completeExceptionally(status.asRuntimeException()));
         KeyRange queue = RecipeKeys.all(request.getName());
         Recipes recipes = recipes();
         recipes.leaseFor(queue, request.getLease())
