@@ -15,14 +15,14 @@ import io.mandate.cli.support.Fields;
 import io.mandate.cli.support.SettingException;
 import io.mandate.cli.support.Table;
 import io.mandate.election.store.StoreException;
+import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.MaintenanceGrpc;
+import io.mandate.etcdapi.MemberListRequest;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
 import io.mandate.store.etcd.EtcdSecurity;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,12 +37,29 @@ import picocli.CommandLine.Option;
         description = {
             "Show each endpoint, and of a store with several groups each group: who leads, term, revision, "
                     + "size, errors.",
-            "Exit code 3 if an endpoint does not answer, has no leader, or belongs to another cluster."
+            "Exit code 3 if an endpoint does not answer or has no leader, or if the endpoints disagree on "
+                    + "cluster, members or leader."
         },
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
     private static final List<String> HEADINGS =
             List.of("ENDPOINT", "GROUP", "MEMBER", "ROLE", "TERM", "REVISION", "APPLIED", "DATA", "ERRORS");
+
+    /** How a node's error begins when it has not applied its log, so that its revision and size say nothing. */
+    private static final String REVISION_UNKNOWN = "revision unknown";
+
+    /** The endpoints are asked one after the other, so a leader or a member can change in between. */
+    private static final int ROUNDS_MAX = 4;
+
+    private static final long PAUSE_MILLIS = 300;
+
+    /** What one round of requests has found. */
+    private static final class Round {
+        final List<List<String>> rows = new ArrayList<>();
+        final List<Fields> lines = new ArrayList<>();
+        final Agreement agreement = new Agreement();
+        boolean allAble = true;
+    }
 
     @Mixin
     private RequestOptions store;
@@ -54,22 +71,17 @@ public final class StatusCommand implements Callable<Integer> {
     private @Nullable Integer onlyGroup;
 
     @Override
-    public Integer call() {
-
-        List<List<String>> rows = new ArrayList<>();
-        boolean allAble = true;
-        // An endpoint of each cluster that has answered, by the id of that.
-        Map<Long, String> clusters = new LinkedHashMap<>();
+    public Integer call() throws InterruptedException {
+        Round round;
         try (StoreClient client = store.connect(onlyGroup)) {
-            for (Map.Entry<String, ManagedChannel> endpoint : client.channels().entrySet()) {
-                try {
-                    allAble &= ask(endpoint.getKey(), endpoint.getValue(), rows, clusters);
-                } catch (StatusRuntimeException tokenRefused) {
-                    // Without a leader each member has tokens of its own.
-                    allAble &= ask(endpoint.getKey(), endpoint.getValue(), rows, clusters);
-                }
+            round = askAll(client);
+            for (int rounds = 1; rounds < ROUNDS_MAX && round.allAble && round.agreement.mayComeSoon(); rounds++) {
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                round = askAll(client);
             }
         }
+        round.lines.forEach(store.output::print);
+        List<List<String>> rows = round.rows;
         if (store.output.isTable()) {
             // With a single group, the column would only raise questions.
             boolean several = rows.stream().map(row -> row.get(1)).distinct().count() > 1 || onlyGroup != null;
@@ -79,12 +91,52 @@ public final class StatusCommand implements Callable<Integer> {
                             ? rows
                             : rows.stream().map(StatusCommand::withoutGroup).toList()));
         }
-        if (clusters.size() > 1) {
-            throw new StoreException(String.join(" and ", clusters.values())
-                    + " belong to different clusters: check the endpoints,"
-                    + " and whether a node was started on an empty disk");
+        round.agreement.difference().ifPresent(difference -> {
+            throw new StoreException(difference);
+        });
+        return round.allAble ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private Round askAll(StoreClient client) {
+        Round round = new Round();
+        boolean several = client.channels().size() > 1;
+        client.channels().forEach((endpoint, channel) -> {
+            boolean able;
+            try {
+                able = ask(endpoint, channel, round);
+            } catch (StatusRuntimeException tokenRefused) {
+                // Without a leader each member has tokens of its own.
+                able = ask(endpoint, channel, round);
+            }
+            round.allAble &= able && (!several || askForMembers(endpoint, channel, round));
+        });
+        return round;
+    }
+
+    /** Requests the members as the endpoint itself knows them; false if it does not answer. */
+    private boolean askForMembers(String endpoint, ManagedChannel channel, Round round) {
+        try {
+            round.agreement.add(
+                    endpoint,
+                    ClusterGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(store.timeout.toNanos(), TimeUnit.NANOSECONDS)
+                            .memberList(MemberListRequest.getDefaultInstance())
+                            .getMembersList());
+            return true;
+        } catch (StatusRuntimeException failed) {
+            addFailure(endpoint, onlyGroup == null ? 0 : onlyGroup, failed, round);
+            return false;
         }
-        return allAble ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private static void addFailure(String endpoint, int group, StatusRuntimeException failed, Round round) {
+        String why = failed.getStatus().getCode().toString();
+        round.rows.add(List.of(endpoint, Integer.toString(group), "-", "-", "-", "-", "-", "-", why));
+        // In the column of the errors.
+        round.lines.add(new Fields()
+                .with("endpoint", endpoint)
+                .absent(HEADINGS.size() - 2)
+                .with("error", why));
     }
 
     private static List<String> withoutGroup(List<String> row) {
@@ -96,8 +148,7 @@ public final class StatusCommand implements Callable<Integer> {
     /**
      * Requests the status of a member, of one group or of all; false if the member does not answer or has no leader.
      */
-    private boolean ask(String endpoint, ManagedChannel channel, List<List<String>> rows, Map<Long, String> clusters) {
-
+    private boolean ask(String endpoint, ManagedChannel channel, Round round) {
         int group = onlyGroup == null ? 0 : onlyGroup;
         boolean able = true;
         try {
@@ -113,9 +164,9 @@ public final class StatusCommand implements Callable<Integer> {
                         .withDeadlineAfter(store.timeout.toNanos(), TimeUnit.NANOSECONDS)
                         .status(StatusRequest.getDefaultInstance());
                 groups = groups(answered.get());
-                clusters.putIfAbsent(status.getHeader().getClusterId(), endpoint);
-                store.output.print(fields(endpoint, group, groups, status));
-                rows.add(row(endpoint, group, status));
+                round.agreement.add(endpoint, group, status);
+                round.lines.add(fields(endpoint, group, groups, status));
+                round.rows.add(row(endpoint, group, status));
                 able &= status.getLeader() != 0;
                 group++;
             } while (onlyGroup == null && group < groups);
@@ -127,13 +178,7 @@ public final class StatusCommand implements Callable<Integer> {
             if (failed.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
                 throw new SettingException("--group: " + failed.getStatus().getDescription());
             }
-            String why = failed.getStatus().getCode().toString();
-            rows.add(List.of(endpoint, Integer.toString(group), "-", "-", "-", "-", "-", "-", why));
-            // In the column of the errors.
-            store.output.print(new Fields()
-                    .with("endpoint", endpoint)
-                    .absent(HEADINGS.size() - 2)
-                    .with("error", why));
+            addFailure(endpoint, group, failed, round);
             return false;
         }
     }
@@ -160,15 +205,16 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static List<String> row(String endpoint, int group, StatusResponse status) {
+        boolean unknown = status.getErrorsList().stream().anyMatch(error -> error.startsWith(REVISION_UNKNOWN));
         return List.of(
                 endpoint,
                 Integer.toString(group),
                 Long.toHexString(status.getHeader().getMemberId()),
                 role(status),
                 Long.toString(status.getRaftTerm()),
-                Long.toString(status.getHeader().getRevision()),
+                unknown ? "unknown" : Long.toString(status.getHeader().getRevision()),
                 Long.toString(status.getRaftAppliedIndex()),
-                Table.bytes(status.getDbSize()),
+                unknown ? "unknown" : Table.bytes(status.getDbSize()),
                 status.getErrorsCount() == 0 ? "-" : String.join("; ", status.getErrorsList()));
     }
 

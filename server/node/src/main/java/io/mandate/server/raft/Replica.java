@@ -48,6 +48,11 @@ public interface Replica {
      */
     CompletableFuture<Void> readBarrier();
 
+    /** The index of the last entry on this node's disk, whether that is committed or not. */
+    default long loggedIndex() {
+        return status().appliedIndex();
+    }
+
     /**
      * Whether a {@link #readBarrier} has passed since the node started. Until then its keyspace can be of any age, also
      * older than it was before.

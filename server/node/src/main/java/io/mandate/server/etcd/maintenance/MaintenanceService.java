@@ -103,6 +103,11 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 .setIsLearner(members.members().isLearner(status.memberId()));
         if (!status.hasLeader()) {
             response.addErrors(EtcdErrors.NO_LEADER.getDescription());
+            // A restarted node applies its log only when a leader says what is committed, and looks empty until then.
+            if (!replica.hasCaughtUp() && replica.loggedIndex() > status.appliedIndex()) {
+                response.addErrors("revision unknown until there is a leader: the log reaches index "
+                        + replica.loggedIndex());
+            }
         }
         replica.stall().ifPresent(stall -> response.addErrors(EtcdErrors.of(stall).getDescription()));
         keyspace.alarms()

@@ -62,6 +62,12 @@ final class GroupLog {
         return Objects.requireNonNull(log, "the log is not open");
     }
 
+    /** The last entry that the log has; 0 until the group starts. Any thread may ask. */
+    long lastIndex() {
+        SegmentLog opened = log;
+        return opened == null ? 0 : opened.lastIndex(group);
+    }
+
     /** The term and the vote that are on the disk. */
     Ballot ballot() {
         return EntryCodec.readBallot(log().note(group));

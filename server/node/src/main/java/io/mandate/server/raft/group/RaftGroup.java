@@ -83,7 +83,7 @@ public final class RaftGroup {
         this.log = new GroupLog(context, snapshots);
         this.applier = new Applier(context, machine, log, snapshots, queue, announcer);
         this.replica =
-                new RaftReplica(context, machine, leader, leaderCalls, transfer, queue, reads, applier, snapshots);
+                new RaftReplica(context, machine, leader, leaderCalls, transfer, queue, reads, applier, log, snapshots);
     }
 
     /** The group's number, from 0. */

@@ -40,6 +40,7 @@ public final class RaftReplica implements Replica {
     private final ProposalQueue queue;
     private final ReadBarriers reads;
     private final Applier applier;
+    private final GroupLog log;
     private final GroupSnapshots snapshots;
     private volatile boolean caughtUp;
 
@@ -52,6 +53,7 @@ public final class RaftReplica implements Replica {
             ProposalQueue queue,
             ReadBarriers reads,
             Applier applier,
+            GroupLog log,
             GroupSnapshots snapshots) {
         this.context = context;
         this.loop = context.loop();
@@ -62,6 +64,7 @@ public final class RaftReplica implements Replica {
         this.queue = queue;
         this.reads = reads;
         this.applier = applier;
+        this.log = log;
         this.snapshots = snapshots;
     }
 
@@ -90,6 +93,11 @@ public final class RaftReplica implements Replica {
     @Override
     public MemoryBudget memory() {
         return context.memory();
+    }
+
+    @Override
+    public long loggedIndex() {
+        return log.lastIndex();
     }
 
     @Override
