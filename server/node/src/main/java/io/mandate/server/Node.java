@@ -8,6 +8,7 @@ import io.mandate.server.backup.ScheduledBackups;
 import io.mandate.server.etcd.EtcdApi;
 import io.mandate.server.etcd.InProcessServer;
 import io.mandate.server.etcd.call.EtcdApiOptions;
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.http.ClientPort;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
@@ -65,15 +66,17 @@ public final class Node implements AutoCloseable {
     /**
      * Opens the parts in the reverse of the order in which they are closed. If this throws, the caller closes
      * {@code parts}.
+     *
+     * @param damage what the attempt before has found, and the cluster shall repair; null at the first attempt
      */
-    private Node(NodeOptions options, OpenParts parts) throws IOException {
+    private Node(NodeOptions options, OpenParts parts, @Nullable DamagedFileException damage) throws IOException {
         this.options = options;
         this.parts = parts;
         TextMetrics metrics = new TextMetrics();
         Refusals refusals = new Refusals(metrics);
         NodeTls tls = new NodeTls(options, parts, metrics);
         List<ClientPort.Address> addresses = tls.openForClients();
-        RaftHost host = openHost(tls.openForPeers());
+        RaftHost host = openHost(tls.openForPeers(), damage);
         List<EtcdApi.Group> groups = host.replicas().stream().map(this::group).toList();
         this.scheduler =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-housekeeping", true));
@@ -136,7 +139,8 @@ public final class Node implements AutoCloseable {
      *
      * @throws io.mandate.server.raft.IdentityException if the data directory does not belong to this node and cluster,
      *     or is in use
-     * @throws io.mandate.server.log.DamagedLogException if the log is damaged
+     * @throws DamagedFileException if a file is damaged, and the other members have not repaired the node within 20
+     *     seconds; a {@link io.mandate.server.log.DamagedLogException} if it is one of the log
      * @throws IOException if an address or the disk cannot be used; the message names it
      */
     public static Node start(NodeOptions options) throws IOException {
@@ -146,9 +150,21 @@ public final class Node implements AutoCloseable {
                 options.dataDirectory(),
                 options.initialCluster(),
                 options.raft().groups());
+        try {
+            return open(options, null);
+        } catch (DamagedFileException damage) {
+            if (options.forceNewCluster()) {
+                throw damage.withRemedy("Start another survivor with --force-new-cluster, or restore a backup. If a"
+                        + " majority runs, start this node without the flag: the other members then repair it");
+            }
+            return open(options, damage);
+        }
+    }
+
+    private static Node open(NodeOptions options, @Nullable DamagedFileException damage) throws IOException {
         OpenParts parts = new OpenParts();
         try {
-            return new Node(options, parts);
+            return new Node(options, parts, damage);
         } catch (UncheckedIOException failed) {
             parts.close();
             throw new IOException(failed.getMessage(), failed);
@@ -158,7 +174,10 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private RaftHost openHost(@Nullable PortTls tls) throws IOException {
+    private RaftHost openHost(@Nullable PortTls tls, @Nullable DamagedFileException damage) throws IOException {
+        if (damage != null) {
+            return parts.add(RaftHost.repaired(options.cluster().running(options, tls), damage));
+        }
         Migration.runIfNeeded(options.cluster().earlierPlaces(options));
         if (options.forceNewCluster()) {
             Restore.forceNewCluster(options.cluster()

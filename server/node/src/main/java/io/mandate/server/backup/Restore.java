@@ -26,7 +26,7 @@ public final class Restore {
     private static final String SURVIVOR = "before-force-new-cluster.snapshot";
 
     /** Exists from a forced start until the first start without the flag. */
-    private static final String FORCED = "forced";
+    private static final String FORCED = StoppedNode.FORCED;
 
     private Restore() {}
 

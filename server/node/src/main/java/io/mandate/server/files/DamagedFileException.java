@@ -11,15 +11,24 @@ public class DamagedFileException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private static final String REMEDY =
-            " This node may have lost entries that it acknowledged: move the data directory away and start the node"
+            "This node may have lost entries that it acknowledged: move the data directory away and start the node"
                     + " with an empty one and --initial-cluster-state existing, so that the other members restore it";
 
     private final String problem;
 
     /** @param problem names the file, and says what is wrong with it */
     public DamagedFileException(String problem) {
-        super(problem + "." + REMEDY);
+        this(problem, REMEDY);
+    }
+
+    protected DamagedFileException(String problem, String remedy) {
+        super(problem + ". " + remedy);
         this.problem = problem;
+    }
+
+    /** The same damage, of the same class, with the remedy for a node that could not be repaired. */
+    public DamagedFileException withRemedy(String remedy) {
+        return new DamagedFileException(problem, remedy);
     }
 
     /** The message without the remedy, for a node that repairs itself. */

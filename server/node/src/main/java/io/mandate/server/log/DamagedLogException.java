@@ -13,6 +13,15 @@ public final class DamagedLogException extends DamagedFileException {
         super(problem);
     }
 
+    private DamagedLogException(String problem, String remedy) {
+        super(problem, remedy);
+    }
+
+    @Override
+    public DamagedLogException withRemedy(String remedy) {
+        return new DamagedLogException(problem(), remedy);
+    }
+
     DamagedLogException(LogDisk disk, String file, long offset, String expected) {
         this("the log is damaged: " + disk + "/" + file + " at byte " + offset + ", expected " + expected);
     }

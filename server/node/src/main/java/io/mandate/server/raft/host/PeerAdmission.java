@@ -44,7 +44,10 @@ final class PeerAdmission implements PeerRules {
         String member = Long.toHexString(id);
         PeerDirectory members = directory();
         if (members.isRemoved(id)) {
-            return Optional.of("member " + member + " was removed from the cluster");
+            // A replaced member that comes with yet another disk has been wiped, and must hear that.
+            return identity.disks()
+                    .rejectionOf(other, false)
+                    .or(() -> Optional.of("member " + member + " was removed from the cluster"));
         }
         long self = identity.options().memberId();
         if (id == self || !members.mayConnect(id)) {
@@ -52,7 +55,7 @@ final class PeerAdmission implements PeerRules {
                     + Long.toHexString(self) + ", knows: check --initial-cluster and --name on both. A member that was"
                     + " just added is accepted soon");
         }
-        Optional<String> otherDisk = identity.rejectionOfDisk(other, members.isMember(id));
+        Optional<String> otherDisk = identity.disks().rejectionOf(other, members.isMember(id));
         if (otherDisk.isEmpty()) {
             members.isAt(id, other.peerUrl());
         }

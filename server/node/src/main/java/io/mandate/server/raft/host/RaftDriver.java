@@ -9,6 +9,7 @@ import io.mandate.server.loop.Stalls;
 import io.mandate.server.loop.Watched;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.Members;
 import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.NodeLoop;
 import io.mandate.server.raft.ReplicaOptions;
@@ -150,6 +151,13 @@ public final class RaftDriver {
     /** The members of the cluster, and their changes. */
     public MembershipService members() {
         return changes;
+    }
+
+    /** Waits for the loop to say which members the log has, committed or not; none if the node has failed. */
+    Members latestMembers() {
+        return tasks.submit(() -> Members.of(groups.get(0).core().configuration()))
+                .exceptionally(failed -> Members.NONE)
+                .join();
     }
 
     /** The nodes that may connect. */

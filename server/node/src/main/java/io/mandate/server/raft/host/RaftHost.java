@@ -1,6 +1,7 @@
 package io.mandate.server.raft.host;
 
 import io.mandate.raft.Configuration;
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.log.LogDisk;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
@@ -19,7 +20,9 @@ import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.identity.InitialClusterCheck;
 import io.mandate.server.raft.identity.JoinHandshake;
+import io.mandate.server.raft.identity.UntrustedDisk;
 import io.mandate.server.raft.loop.LoopWatchdog;
 import io.mandate.server.raft.loop.NettyLoop;
 import io.mandate.server.raft.loop.RelievedEventLoop;
@@ -70,6 +73,10 @@ public final class RaftHost implements AutoCloseable {
     private static final long REPORT_MILLIS_MAX = 1_000;
 
     private final ReplicaOptions options;
+
+    /** The options as the operator has given them, which may name other members than the disk has. */
+    private final ReplicaOptions flags;
+
     private final Identity identity;
     private final RelievedEventLoop loop;
     private final LoopWatchdog watchdog;
@@ -101,7 +108,22 @@ public final class RaftHost implements AutoCloseable {
 
     /** Starts as another release. */
     RaftHost(ReplicaOptions given, PeerVersions versions) {
-        this.identity = Identity.open(given);
+        this(given, Identity.open(given), versions);
+    }
+
+    /**
+     * Opens a host whose last start has found damage. The cluster gives it a new id, and then the damaged files are set
+     * aside; that can take 20 seconds.
+     *
+     * @throws DamagedFileException if the cluster has not agreed; the files are unchanged then
+     */
+    public static RaftHost repaired(ReplicaOptions options, DamagedFileException damage) {
+        return new RaftHost(options, Identity.repair(options, damage), PeerVersions.SUPPORTED);
+    }
+
+    private RaftHost(ReplicaOptions given, Identity identity, PeerVersions versions) {
+        this.flags = given;
+        this.identity = identity;
         this.options = identity.options();
         this.loop = new RelievedEventLoop();
         PeerAdmission admission = new PeerAdmission(identity);
@@ -165,6 +187,14 @@ public final class RaftHost implements AutoCloseable {
     /** Completes with the reason if the cluster has removed this node, which must then be stopped. */
     public CompletableFuture<String> removal() {
         return driver.removal();
+    }
+
+    /**
+     * Records durably that this node's data are wrong, so that its next start has them replaced by the cluster's. It
+     * waits for an fsync, and does not stop the node.
+     */
+    public void distrustDisk(String reason) {
+        UntrustedDisk.mark(options.dataDirectory(), reason);
     }
 
     /** The members of the cluster, and their changes. */
@@ -242,10 +272,10 @@ public final class RaftHost implements AutoCloseable {
                 identity.isFresh() && identity.isBootstrapped()
                         ? options.others().keySet()
                         : List.of());
+        SurvivorWatch survivors = new SurvivorWatch(identity, driver, background);
+        transport.addListener(survivors);
         transport.connect();
-        handshake.rejection().ifPresent(rejection -> {
-            throw new IdentityException("the cluster rejects this node: " + rejection);
-        });
+        handshake.requireAccepted(options);
         identity.beginInitializing();
         SegmentLog opened = openLog();
         log = opened;
@@ -253,6 +283,7 @@ public final class RaftHost implements AutoCloseable {
         Configuration initial = identity.isBootstrapped() ? Members.initialConfiguration(options) : Configuration.EMPTY;
         driver.start(opened, initial);
         watchdog.start();
+        survivors.start();
         transport.handle(0, PeerMessages.REPORT, request -> ownReport().thenApply(NodeReport::encode));
         transport.addListener(new PeerListener() {
             @Override
@@ -274,6 +305,7 @@ public final class RaftHost implements AutoCloseable {
             transport.receive(driver::receive);
             options.others().keySet().stream().filter(transport::isConnected).forEach(driver::connected);
         });
+        InitialClusterCheck.requireOneStore(flags, identity, driver.latestMembers());
     }
 
     /**

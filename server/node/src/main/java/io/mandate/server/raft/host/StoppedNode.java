@@ -35,6 +35,9 @@ import java.util.stream.Stream;
 
 /** The data directory of a node that does not run, locked until this is closed. Used by one thread. */
 public final class StoppedNode implements AutoCloseable {
+    /** The file by which {@link #finishRestore} knows that the node's flags still name the lost cluster. */
+    public static final String FORCED = Identity.FORCED;
+
     private static final List<String> DATA = List.of("identity", "members", "log", "snapshots");
 
     /** A new cluster's log begins after this, so every member that joins later is sent the snapshot. */

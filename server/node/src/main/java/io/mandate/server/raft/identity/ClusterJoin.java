@@ -87,6 +87,11 @@ public final class ClusterJoin {
             throw new IdentityException("--initial-cluster-state existing needs the members of the cluster in"
                     + " --initial-cluster, and it has only this node");
         }
+        return ask(options, disk, others, MILLIS_MAX);
+    }
+
+    /** As {@link #ask(ReplicaOptions, UUID)}, of the members at these addresses, and with this timeout. */
+    static MemberResponse ask(ReplicaOptions options, UUID disk, List<InetSocketAddress> others, long millisMax) {
         EventLoopGroup loops =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("join", true), NioIoHandler.newFactory());
         try (ServerSocket reserved = new ServerSocket()) {
@@ -101,7 +106,7 @@ public final class ClusterJoin {
                     ownUrl,
                     others.stream().map(options::peerUrl).toList());
             byte[] request = new Request(options.settings().groups(), MemberRequest.join(ownUrl, disk)).encode();
-            return ask(loops, others, options, request);
+            return ask(loops, others, options, request, millisMax);
         } catch (IOException failed) {
             throw new UncheckedIOException(
                     "cannot listen for peers on " + options.listenAddress() + ": " + failed.getMessage(), failed);
@@ -111,25 +116,34 @@ public final class ClusterJoin {
     }
 
     private static MemberResponse ask(
-            EventLoopGroup loops, List<InetSocketAddress> others, ReplicaOptions options, byte[] request) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MILLIS_MAX);
+            EventLoopGroup loops, List<InetSocketAddress> others, ReplicaOptions options, byte[] request, long millisMax) {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         long warningNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WARNING_MILLIS);
         boolean warned = false;
         String reason = "";
         do {
+            // An address may be out of date, and another cluster's by now, so one rejection does not end a round.
+            String rejection = "";
             for (InetSocketAddress other : others) {
+                long millisLeft = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+                if (millisLeft <= 0) {
+                    break;
+                }
                 try {
                     return MemberResponse.decode(JoinCall.send(loops.next(), other, options.security(), request)
-                            .orTimeout(RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                            .orTimeout(Math.min(RESPONSE_MILLIS_MAX, millisLeft), TimeUnit.MILLISECONDS)
                             .join());
                 } catch (ReplicationException refused) {
                     if (refused.kind() == Kind.MEMBER_NOT_FOUND || refused.kind() == Kind.PEER_URL_EXISTS) {
-                        throw new IdentityException("the cluster rejects this node: " + refused.getMessage());
+                        rejection = "the cluster rejects this node: " + refused.getMessage();
                     }
                     reason = options.peerUrl(other) + ": " + refused.getMessage();
                 } catch (CompletionException unreachable) {
                     reason = options.peerUrl(other) + ": " + unreachable.getCause();
                 }
+            }
+            if (!rejection.isEmpty()) {
+                throw new IdentityException(rejection);
             }
             if (!warned && System.nanoTime() - warningNanos >= 0) {
                 warned = true;
@@ -138,7 +152,7 @@ public final class ClusterJoin {
             pause();
         } while (System.nanoTime() - deadlineNanos < 0);
         throw new IdentityException("no member of --initial-cluster has told this node its place within "
-                + MILLIS_MAX / 1_000 + " s: start the others first, a majority of them. The last answer: " + reason);
+                + millisMax / 1_000 + " s: start the others first, a majority of them. The last answer: " + reason);
     }
 
     private static void pause() {

@@ -53,6 +53,15 @@ public final class DurableProperties {
         }
     }
 
+    /** Reads a file whose content only helps; empty if it is missing, damaged or unreadable. */
+    static Map<String, String> readIfWhole(Path file) {
+        try {
+            return read(file);
+        } catch (DamagedFileException | UncheckedIOException unusable) {
+            return Map.of();
+        }
+    }
+
     /** Returns the lines before the checksum, if the file is byte for byte what {@link #write} makes of them. */
     private static String checkedLines(Path file, byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);

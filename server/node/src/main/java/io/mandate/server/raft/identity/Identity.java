@@ -45,18 +45,18 @@ public final class Identity implements AutoCloseable {
     /** While this file exists, a log without an identity is what a first start has left, and has no entries. */
     private static final String INITIALIZING = "first-start-unfinished";
 
-    private static final int HEX = 16;
+    /** Exists from a start with {@code --force-new-cluster} until the first start without it. */
+    public static final String FORCED = "forced";
 
     private final ReplicaOptions options;
     private final UUID incarnation;
     private final boolean fresh;
     private final FileChannel lockFile;
-    private final Map<String, String> incarnations;
+    private final KnownDisks disks;
     private final boolean bootstrapped;
     private final SmallFile identityFile;
-    private final SmallFile membersFile;
 
-    /** Whether the files exist. Until then the node takes no part in Raft, and what it learns can wait in memory. */
+    /** Whether the files exist. Until then the node takes no part in Raft. */
     private boolean initialized;
 
     /** @param options with the ids that this disk has, and the members that it knew first */
@@ -67,13 +67,12 @@ public final class Identity implements AutoCloseable {
         this.fresh = fresh;
         this.bootstrapped = bootstrapped;
         this.lockFile = lockFile;
-        this.identityFile = new SmallFile(options.dataDirectory().resolve("identity"), incarnation);
-        this.membersFile = new SmallFile(options.dataDirectory().resolve("members"), incarnation);
-        this.incarnations = new TreeMap<>();
+        this.identityFile = new SmallFile(options.dataDirectory().resolve(IdentityFile.FILE), incarnation);
+        this.disks = new KnownDisks(options.dataDirectory(), incarnation);
         this.initialized = !fresh;
         if (initialized) {
             identityFile.read();
-            incarnations.putAll(membersFile.read());
+            disks.load();
         }
     }
 
@@ -86,7 +85,29 @@ public final class Identity implements AutoCloseable {
      * @throws UncheckedIOException if it cannot be created or written; the message has the cause and the remedy
      */
     public static Identity open(ReplicaOptions options) {
-        Path directory = options.dataDirectory();
+        MistakenDirectory.requireNoneMeant(options);
+        return locked(options.dataDirectory(), lockFile -> open(options, lockFile));
+    }
+
+    /**
+     * Has the cluster replace a damaged data directory, and opens the empty one that takes its place.
+     *
+     * @throws DamagedFileException if the cluster does not; no file has changed then
+     */
+    public static Identity repair(ReplicaOptions options, DamagedFileException damage) {
+        UUID incarnation = UUID.randomUUID();
+        return locked(options.dataDirectory(), lockFile -> {
+            MemberResponse cluster = new DiskRepair(options, damage)
+                    .run(others -> ClusterJoin.ask(options, incarnation, others, DiskRepair.MILLIS_MAX));
+            return new Identity(placeIn(cluster, options, incarnation), incarnation, true, false, lockFile);
+        });
+    }
+
+    private interface Opening {
+        Identity open(FileChannel lockFile) throws IOException;
+    }
+
+    private static Identity locked(Path directory, Opening opening) {
         try {
             PrivateFiles.createDirectory(directory);
             FileChannel lockFile = lock(directory);
@@ -96,8 +117,8 @@ public final class Identity implements AutoCloseable {
                             "the restore of data directory " + directory + " was interrupted: repeat"
                                     + " 'mandate snapshot restore', or the start with --force-new-cluster");
                 }
-                return open(options, lockFile);
-            } catch (RuntimeException refused) {
+                return opening.open(lockFile);
+            } catch (IOException | RuntimeException refused) {
                 lockFile.close();
                 throw refused;
             }
@@ -123,31 +144,44 @@ public final class Identity implements AutoCloseable {
     /** As {@link #open(ReplicaOptions)}, for a caller that has the lock. */
     public static Identity open(ReplicaOptions options, FileChannel lockFile) {
         Path directory = options.dataDirectory();
-        Map<String, String> found = DurableProperties.read(directory.resolve("identity"));
-        if (!Files.exists(directory.resolve("identity"))) {
-            requireNoData(directory);
+        boolean restoring = Files.exists(directory.resolve(RESTORING));
+        if (!restoring) {
+            RefusedDisk.requireNotRefused(options);
+        }
+        Map<String, String> found = DurableProperties.read(directory.resolve(IdentityFile.FILE));
+        if (!Files.exists(directory.resolve(IdentityFile.FILE))) {
+            if (!restoring) {
+                requireNoMarkOfDamage(directory);
+                requireNoData(directory);
+            }
             UUID incarnation = UUID.randomUUID();
-            return options.joinExisting()
-                    ? new Identity(joined(options, incarnation), incarnation, true, false, lockFile)
-                    : new Identity(options, incarnation, true, true, lockFile);
+            ReplicaOptions place = options.joinExisting()
+                    ? placeIn(ClusterJoin.ask(options, incarnation), options, incarnation)
+                    : options;
+            return new Identity(place, incarnation, true, !options.joinExisting(), lockFile);
         }
         DirectoryFormat.require(directory, found);
-        requireNode(directory, options.node(), found);
-        requireGroups(directory, options.settings().groups(), found);
+        IdentityFile.requireNode(directory, options.node(), found);
+        IdentityFile.requireGroups(directory, options.settings().groups(), found);
+        requireNoMarkOfDamage(directory);
         DirectoryFormat.upgrade(directory, found);
         return new Identity(
                 options.in(
-                        Long.parseUnsignedLong(found.getOrDefault("cluster", ""), HEX),
-                        Long.parseUnsignedLong(found.getOrDefault("member", ""), HEX),
-                        readMembers(found.getOrDefault("members", ""))),
+                        Long.parseUnsignedLong(found.getOrDefault(IdentityFile.CLUSTER, ""), IdentityFile.HEX),
+                        Long.parseUnsignedLong(found.getOrDefault(IdentityFile.MEMBER, ""), IdentityFile.HEX),
+                        IdentityFile.membersOf(found)),
                 UUID.fromString(found.getOrDefault("incarnation", "")),
                 false,
                 Boolean.parseBoolean(found.get("bootstrapped")),
                 lockFile);
     }
 
-    private static ReplicaOptions joined(ReplicaOptions options, UUID incarnation) {
-        MemberResponse cluster = ClusterJoin.ask(options, incarnation);
+    private static void requireNoMarkOfDamage(Path directory) {
+        DiskRepair.requireFinished(directory);
+        UntrustedDisk.requireTrusted(directory);
+    }
+
+    private static ReplicaOptions placeIn(MemberResponse cluster, ReplicaOptions options, UUID incarnation) {
         Map<Long, InetSocketAddress> members = new TreeMap<>();
         for (ClusterMember member : cluster.members().list()) {
             members.put(member.id(), ClusterMember.address(member.peerUrl()));
@@ -159,17 +193,6 @@ public final class Identity implements AutoCloseable {
                         + cluster.members().list() + ". Start only one node with this peer URL"))
                 .id();
         return options.in(cluster.clusterId(), self, members);
-    }
-
-    private static Map<Long, InetSocketAddress> readMembers(String text) {
-        Map<Long, InetSocketAddress> members = new TreeMap<>();
-        for (String member : text.split(" ", -1)) {
-            int at = member.indexOf('@');
-            members.put(
-                    Long.parseUnsignedLong(member.substring(0, at), HEX),
-                    ClusterMember.address(member.substring(at + 1)));
-        }
-        return members;
     }
 
     public static FileChannel lock(Path directory) throws IOException {
@@ -191,13 +214,15 @@ public final class Identity implements AutoCloseable {
                 "data directory " + directory + " is in use by another node; give each its own --data-dir");
     }
 
-    /** A directory with a log or snapshots has lost its identity, and must not be taken for a new one. */
+    /** A directory with members, a log or snapshots has lost its identity, and must not be taken for a new one. */
     private static void requireNoData(Path directory) {
-        if (Files.exists(directory.resolve(INITIALIZING)) || Files.exists(directory.resolve(RESTORING))) {
+        if (Files.exists(directory.resolve(INITIALIZING))) {
             return;
         }
-        if (hasFiles(directory.resolve("log")) || hasFiles(directory.resolve("snapshots"))) {
-            throw new DamagedFileException(directory.resolve("identity") + " is missing, but the directory has data");
+        if (Files.exists(directory.resolve(KnownDisks.FILE))
+                || hasFiles(directory.resolve("log"))
+                || hasFiles(directory.resolve("snapshots"))) {
+            throw new DamagedFileException(directory.resolve(IdentityFile.FILE) + " is missing, but the directory has data");
         }
     }
 
@@ -212,38 +237,32 @@ public final class Identity implements AutoCloseable {
         }
     }
 
-    private static void requireNode(Path directory, String node, Map<String, String> found) {
-        String owner = found.get("node");
-        if (!node.equals(owner)) {
-            throw new IdentityException("data directory " + directory + " belongs to another node or cluster: to "
-                    + owner + ", and this is " + node + ". Check --data-dir, --name and --initial-cluster-token");
-        }
-    }
-
-    private static void requireGroups(Path directory, int groups, Map<String, String> found) {
-        String initialGroups = found.get("groups");
-        if (!Integer.toString(groups).equals(initialGroups)) {
-            throw new IdentityException("data directory " + directory + " was initialized with --groups "
-                    + initialGroups + " and is now opened with --groups " + groups
-                    + ": the number is fixed when a cluster is bootstrapped. Start with --groups " + initialGroups
-                    + ", or bootstrap a new cluster with empty data directories");
-        }
-    }
-
     private void store() {
         identityFile.write(
                 Map.of(
                         "format", DirectoryFormat.PRESENT,
-                        "node", options.node(),
-                        "cluster", Long.toHexString(options.clusterId()),
-                        "member", Long.toHexString(options.memberId()),
+                        IdentityFile.NODE, options.node(),
+                        IdentityFile.CLUSTER, Long.toHexString(options.clusterId()),
+                        IdentityFile.MEMBER, Long.toHexString(options.memberId()),
                         "members",
                                 Members.initial(options).peerUrls().entrySet().stream()
                                         .map(member -> Long.toHexString(member.getKey()) + "@" + member.getValue())
                                         .collect(Collectors.joining(" ")),
                         "groups", Integer.toString(options.settings().groups()),
                         "incarnation", incarnation.toString(),
-                        "bootstrapped", Boolean.toString(bootstrapped)));
+                        "bootstrapped", Boolean.toString(bootstrapped),
+                        FORCED, Boolean.toString(Files.exists(options.dataDirectory().resolve(FORCED)))));
+    }
+
+    /**
+     * Whether {@code --force-new-cluster} may have begun this cluster, whose node keeps the flags of the lost one.
+     * 1230f2af did not record that, but it gave such a node the peer URL of its flags.
+     */
+    boolean mayBeForced(ReplicaOptions flags) {
+        String recorded = identityFile.read().get(FORCED);
+        return recorded == null
+                ? Members.isSameUrl(flags.peerUrl(flags.ownAddress()), options.peerUrl(options.ownAddress()))
+                : Boolean.parseBoolean(recorded);
     }
 
     public PeerHello hello(PeerVersions versions, String peerUrl) {
@@ -281,24 +300,32 @@ public final class Identity implements AutoCloseable {
 
     /** Makes the directory this member's. Must be called at each start, before any entry or vote is stored in it. */
     public synchronized void initialize() {
-        if (!initialized) {
-            membersFile.write(incarnations);
-            store();
-            initialized = true;
-        }
-        Path marker = options.dataDirectory().resolve(INITIALIZING);
         try {
-            if (Files.deleteIfExists(marker)) {
-                PrivateFiles.forceNameOf(marker);
+            if (!initialized) {
+                // The marks are about what was here before, and must not stay beside the new identity.
+                deleteMark(RefusedDisk.FILE);
+                deleteMark(UntrustedDisk.FILE);
+                disks.create();
+                store();
+                initialized = true;
+                DiskRepair.finish(options.dataDirectory());
             }
+            deleteMark(INITIALIZING);
         } catch (IOException failed) {
             throw new UncheckedIOException(unusable(options.dataDirectory(), failed), failed);
         }
     }
 
+    private void deleteMark(String name) throws IOException {
+        Path mark = options.dataDirectory().resolve(name);
+        if (Files.deleteIfExists(mark)) {
+            PrivateFiles.forceNameOf(mark);
+        }
+    }
+
     /** The small files of the directory, which the scrub checks and heals. */
     public List<SmallFile> files() {
-        return List.of(identityFile, membersFile);
+        return List.of(identityFile, disks.file());
     }
 
     /** Whether the node was there when the cluster began; otherwise a leader has added it. */
@@ -325,31 +352,14 @@ public final class Identity implements AutoCloseable {
                         + ": the number is fixed when the cluster is bootstrapped and must be the same on all members");
     }
 
-    /**
-     * Returns why a member's disk is rejected, if it is.
-     *
-     * @param stored whether to store the disk durably if it is the member's first
-     */
-    public synchronized Optional<String> rejectionOfDisk(PeerHello other, boolean stored) {
-        String member = Long.toHexString(other.memberId());
-        String known = incarnations.get(member);
-        String incarnationOfOther = other.incarnation().toString();
-        if (known != null && !known.equals(incarnationOfOther)) {
-            return Optional.of("member " + member
-                    + " had another disk before: a node that lost its disk must not vote again;"
-                    + " start it with an empty --data-dir and --initial-cluster-state existing");
-        }
-        if (known == null && stored) {
-            incarnations.put(member, incarnationOfOther);
-            if (initialized) {
-                membersFile.write(incarnations);
-            }
-        }
-        return Optional.empty();
+    /** The disks of the other members. */
+    public KnownDisks disks() {
+        return disks;
     }
 
     @Override
     public void close() {
+        disks.close();
         try {
             lockFile.close();
         } catch (IOException failed) {

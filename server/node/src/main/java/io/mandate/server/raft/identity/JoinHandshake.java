@@ -1,10 +1,12 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.transport.PeerListener;
 import io.mandate.server.raft.transport.PeerTransport;
 import java.util.Collection;
-import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -17,21 +19,30 @@ public final class JoinHandshake {
     /** The timeout for members that neither respond nor refuse the connection. */
     private static final long RESPONSE_MILLIS_MAX = 2_000;
 
-    private final List<CompletableFuture<String>> responses;
+    /** By member; empty for one that has accepted this node or is unreachable. */
+    private final Map<Long, CompletableFuture<String>> responses = new TreeMap<>();
 
     /** Starts to listen to the responses; the caller connects to the members. */
     public JoinHandshake(PeerTransport transport, Collection<Long> others) {
-        this.responses =
-                others.stream().map(peer -> responseOf(peer, transport)).toList();
+        others.forEach(peer -> responses.put(peer, responseOf(peer, transport)));
     }
 
-    /** Returns the first rejection; waits until every other member has responded or is unreachable. */
-    public Optional<String> rejection() {
-        return responses.stream()
-                .map(response -> response.completeOnTimeout("", RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                        .join())
-                .filter(rejection -> !rejection.isEmpty())
-                .findFirst();
+    /**
+     * Waits until every other member has responded or is unreachable.
+     *
+     * @throws IdentityException at the first rejection
+     */
+    public void requireAccepted(ReplicaOptions node) {
+        responses.forEach((member, response) -> {
+            String rejection = response.completeOnTimeout("", RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    .join();
+            if (rejection.startsWith(KnownDisks.hadAnotherDisk(node.memberId()))) {
+                throw RefusedDisk.mark(node, member);
+            }
+            if (!rejection.isEmpty()) {
+                throw new IdentityException("the cluster rejects this node: " + rejection);
+            }
+        });
     }
 
     private static CompletableFuture<String> responseOf(long peer, PeerTransport transport) {

@@ -2,6 +2,7 @@ package io.mandate.server.raft.loop;
 
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.log.FailedLogException;
+import io.mandate.server.raft.IdentityException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -45,7 +46,7 @@ final class LoopEvents {
             for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
                 next.run();
             }
-        } catch (FailedLogException | DamagedFileException | UncheckedIOException environment) {
+        } catch (FailedLogException | DamagedFileException | IdentityException | UncheckedIOException environment) {
             failed = true;
             log.error("node-failed cause=\"{}\"", environment.getMessage());
             log.debug("node-failed", environment);

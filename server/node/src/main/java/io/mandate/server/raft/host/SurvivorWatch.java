@@ -1,0 +1,85 @@
+package io.mandate.server.raft.host;
+
+import io.mandate.server.raft.Members;
+import io.mandate.server.raft.group.RaftGroup;
+import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.identity.KnownDisks;
+import io.mandate.server.raft.identity.RefusedDisk;
+import io.mandate.server.raft.transport.PeerListener;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends a node that has begun its cluster a second time. A majority with emptied disks cannot know that until a survivor
+ * returns, and refuses this node's connection because it knew the member with another disk. Thread-safe.
+ */
+final class SurvivorWatch implements PeerListener {
+    private static final Logger LOG = LoggerFactory.getLogger(SurvivorWatch.class);
+
+    private final Identity identity;
+    private final RaftDriver driver;
+    private final Executor background;
+    private final CompletableFuture<Void> restored = new CompletableFuture<>();
+
+    SurvivorWatch(Identity identity, RaftDriver driver, Executor background) {
+        this.identity = identity;
+        this.driver = driver;
+        this.background = background;
+    }
+
+    /** The groups are restored, so refusals can be judged, also those that came before. */
+    void start() {
+        restored.complete(null);
+    }
+
+    /** The fsync runs elsewhere: a group that hears of a connection late may disturb an election with its own. */
+    @Override
+    public void connected(long member) {
+        try {
+            background.execute(() -> rememberAcceptance(member));
+        } catch (RejectedExecutionException stopping) {
+            // The next connection is remembered instead.
+        }
+    }
+
+    private void rememberAcceptance(long member) {
+        try {
+            identity.disks().acceptedBy(member);
+        } catch (UncheckedIOException failed) {
+            LOG.warn("members-not-stored cause=\"{}\"", failed.getMessage());
+        }
+    }
+
+    @Override
+    public void refused(long member, String reason) {
+        if (reason.startsWith(KnownDisks.hadAnotherDisk(identity.options().memberId()))
+                && isFounderThatNeverAccepted(member)) {
+            restored.thenRun(() -> driver.execute(() -> {
+                if (isAwaitedInVain(member)) {
+                    throw RefusedDisk.mark(identity.options(), member);
+                }
+            }));
+        }
+    }
+
+    /**
+     * A member that has accepted this disk cannot have known another one: whoever says so at its address is a stray
+     * node. And a member that joined later is younger than this disk.
+     */
+    private boolean isFounderThatNeverAccepted(long member) {
+        return identity.isBootstrapped()
+                && identity.options().others().containsKey(member)
+                && !identity.disks().wasAcceptedBy(member);
+    }
+
+    /** Whether it is still a member, and has never served in this store, not even while this node was down. */
+    private boolean isAwaitedInVain(long member) {
+        RaftGroup groupZero = driver.group(0);
+        return Members.of(groupZero.core().configuration()).contains(member)
+                && groupZero.replica().keyspace().members().stream().noneMatch(served -> served.id() == member);
+    }
+}

@@ -1,0 +1,177 @@
+package io.mandate.server.raft.identity;
+
+import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.PrivateFiles;
+import io.mandate.server.meter.Quoted;
+import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.codec.MemberResponse;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a damaged data directory like a lost disk: the node {@linkplain ClusterJoin joins} with a new id, so the
+ * votes and entries that it may have forgotten count for nobody.
+ *
+ * <ol>
+ *   <li>The cluster decides the replacement. That takes a majority without this node, which has every acknowledged
+ *       write. Until then no file changes.
+ *   <li>The files move to {@value #UNFINISHED}. While that exists, every start begins again at step 1, so a crash
+ *       leaves neither half a directory nor an empty one that could begin a cluster.
+ *   <li>The node creates its new files, and {@link #finish} gives the copy its final name.
+ * </ol>
+ */
+final class DiskRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskRepair.class);
+
+    /** Long enough for an election. A service manager starts the node again, which then asks again. */
+    static final long MILLIS_MAX = 20_000;
+
+    static final String UNFINISHED = "damaged.unfinished";
+
+    /** At most two copies are kept, because each can be as large as the node's data. */
+    private static final String LATEST = "damaged.1";
+
+    private static final String EARLIER = "damaged.2";
+
+    /** The node's own files. All others may be the operator's, and stay. */
+    private static final List<String> DATA =
+            List.of(IdentityFile.FILE, KnownDisks.FILE, "log", "snapshots", UntrustedDisk.FILE);
+
+    private final ReplicaOptions node;
+    private final DamagedFileException damage;
+    private final Path directory;
+    private final Path copy;
+
+    /** The caller has locked the directory. */
+    DiskRepair(ReplicaOptions node, DamagedFileException damage) {
+        this.node = node;
+        this.damage = damage;
+        this.directory = node.dataDirectory();
+        this.copy = directory.resolve(UNFINISHED);
+    }
+
+    /** Whether a directory has the files that a repair has set aside. */
+    static boolean isCopy(Path place) {
+        return place.endsWith(LATEST) || place.endsWith(EARLIER);
+    }
+
+    /** Throws a {@link DamagedFileException} if a repair was interrupted. */
+    static void requireFinished(Path directory) {
+        if (Files.exists(directory.resolve(UNFINISHED))) {
+            throw new DamagedFileException("a repair was interrupted after it had begun to move this node's files to "
+                    + directory.resolve(UNFINISHED));
+        }
+    }
+
+    /**
+     * Takes steps 1 and 2, and returns the cluster's answer.
+     *
+     * @param join asks the members at some addresses for the node's place
+     * @throws DamagedFileException if the cluster has not agreed
+     */
+    MemberResponse run(Function<List<InetSocketAddress>, MemberResponse> join) throws IOException {
+        MemberResponse cluster = agreement(join);
+        setAside();
+        LOG.warn("disk-replaced problem={} damaged-files={}", Quoted.of(damage.problem()), directory.resolve(LATEST));
+        return cluster;
+    }
+
+    private MemberResponse agreement(Function<List<InetSocketAddress>, MemberResponse> join) {
+        List<InetSocketAddress> others = others();
+        if (others.isEmpty()) {
+            throw damage.withRemedy("This node knows no other member that could repair it, and has left its files as"
+                    + " they are. Move the data directory away, and restore a backup with 'mandate snapshot restore'."
+                    + " If there are other members, name them in --initial-cluster");
+        }
+        LOG.warn("disk-damaged problem={} remedy=\"none, if a majority runs\"", Quoted.of(damage.problem()));
+        try {
+            MemberResponse cluster = join.apply(others);
+            requireSameCluster(cluster);
+            return cluster;
+        } catch (IdentityException refused) {
+            throw damage.withRemedy("The other members have not repaired this node, and it has left its files as they"
+                    + " are: " + refused.getMessage() + ". Start it again when a majority runs without it. If none"
+                    + " can, start an undamaged member with --force-new-cluster, or restore a backup");
+        }
+    }
+
+    /** Another cluster at the same addresses does not have the data that this node would give up. */
+    private void requireSameCluster(MemberResponse answer) {
+        String answered = Long.toHexString(answer.clusterId());
+        for (Path place : List.of(directory, copy)) {
+            String own = IdentityFile.in(place).getOrDefault(IdentityFile.CLUSTER, answered);
+            if (!own.equals(answered)) {
+                throw new IdentityException("they belong to cluster " + answered + ", and the files to " + own
+                        + "; to join them, use an empty --data-dir and --initial-cluster-state existing");
+            }
+        }
+    }
+
+    /** The flags may be those of the cluster's first day, so the files that can still be read add their members. */
+    private List<InetSocketAddress> others() {
+        Set<String> urls = new LinkedHashSet<>();
+        node.others().values().forEach(address -> urls.add(node.peerUrl(address)));
+        for (Path place : List.of(directory, copy)) {
+            urls.addAll(KnownDisks.peerUrlsIn(place));
+            IdentityFile.membersOf(IdentityFile.in(place)).values().forEach(address -> urls.add(node.peerUrl(address)));
+        }
+        urls.remove(node.peerUrl(node.ownAddress()));
+        return urls.stream().map(ClusterMember::address).toList();
+    }
+
+    private void setAside() throws IOException {
+        if (!Files.exists(copy)) {
+            Files.createDirectory(copy);
+            PrivateFiles.forceNameOf(copy);
+        }
+        for (String name : DATA) {
+            Path file = directory.resolve(name);
+            if (Files.exists(copy.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+                // An interrupted repair has made this one, and the node has not run on it.
+                delete(file);
+            } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                Files.move(file, copy.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        PrivateFiles.forceNameOf(copy.resolve(IdentityFile.FILE));
+        PrivateFiles.forceNameOf(copy);
+    }
+
+    /** Ends the repair, if one is under way. The directory has its new identity, and no entry or vote yet. */
+    static void finish(Path directory) throws IOException {
+        Path latest = directory.resolve(LATEST);
+        if (!Files.exists(directory.resolve(UNFINISHED))) {
+            return;
+        }
+        if (Files.exists(latest)) {
+            delete(directory.resolve(EARLIER));
+            Files.move(latest, directory.resolve(EARLIER), StandardCopyOption.ATOMIC_MOVE);
+        }
+        Files.move(directory.resolve(UNFINISHED), latest, StandardCopyOption.ATOMIC_MOVE);
+        PrivateFiles.forceNameOf(latest);
+    }
+
+    private static void delete(Path root) throws IOException {
+        if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+            try (Stream<Path> files = Files.walk(root)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+}

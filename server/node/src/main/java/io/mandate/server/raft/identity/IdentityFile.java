@@ -1,0 +1,59 @@
+package io.mandate.server.raft.identity;
+
+import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.IdentityException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The lines of the file {@code identity}, which are also read in directories that the node cannot or must not open. */
+final class IdentityFile {
+    static final String FILE = "identity";
+    static final String NODE = "node";
+    static final String CLUSTER = "cluster";
+    static final String MEMBER = "member";
+
+    static final int HEX = 16;
+
+    private IdentityFile() {}
+
+    /** The lines of a directory's identity; none if it is missing or damaged. */
+    static Map<String, String> in(Path directory) {
+        return DurableProperties.readIfWhole(directory.resolve(FILE));
+    }
+
+    /** The members that a disk knew first, from the content of its identity; none if that lacks them. */
+    static Map<Long, InetSocketAddress> membersOf(Map<String, String> identity) {
+        String text = identity.get("members");
+        if (text == null) {
+            return Map.of();
+        }
+        Map<Long, InetSocketAddress> members = new TreeMap<>();
+        for (String member : text.split(" ", -1)) {
+            int at = member.indexOf('@');
+            members.put(
+                    Long.parseUnsignedLong(member.substring(0, at), HEX),
+                    ClusterMember.address(member.substring(at + 1)));
+        }
+        return members;
+    }
+
+    static void requireNode(Path directory, String node, Map<String, String> found) {
+        String owner = found.get(NODE);
+        if (!node.equals(owner)) {
+            throw new IdentityException("data directory " + directory + " belongs to another node or cluster: to "
+                    + owner + ", and this is " + node + ". Check --data-dir, --name and --initial-cluster-token");
+        }
+    }
+
+    static void requireGroups(Path directory, int groups, Map<String, String> found) {
+        String initialGroups = found.get("groups");
+        if (!Integer.toString(groups).equals(initialGroups)) {
+            throw new IdentityException("data directory " + directory + " was initialized with --groups "
+                    + initialGroups + " and is now opened with --groups " + groups
+                    + ": the number is fixed when a cluster is bootstrapped. Start with --groups " + initialGroups
+                    + ", or bootstrap a new cluster with empty data directories");
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.mandate.server.raft.identity;
+
+import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.transport.PeerHello;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The file {@code members}: what this node knows of each member that has connected. Thread-safe.
+ *
+ * <pre>
+ *   ID              the incarnation of its disk
+ *   ID.url          its peer URL, where a damaged node asks for its repair
+ *   ID.unanswered   present until the member has accepted this node's disk in turn
+ * </pre>
+ */
+public final class KnownDisks {
+    static final String FILE = "members";
+
+    private static final String URL = ".url";
+    private static final String UNANSWERED = ".unanswered";
+
+    private final SmallFile file;
+    private Map<String, String> values = Map.of();
+
+    /** Whether the file exists. Until then the node takes no part in Raft, and what it learns can wait in memory. */
+    private boolean stored;
+
+    KnownDisks(Path directory, UUID ownDisk) {
+        this.file = new SmallFile(directory.resolve(FILE), ownDisk);
+    }
+
+    SmallFile file() {
+        return file;
+    }
+
+    synchronized void load() {
+        values = file.read();
+        stored = true;
+    }
+
+    synchronized void create() {
+        file.write(values);
+        stored = true;
+    }
+
+    /** Nothing is written after this: the directory may be another disk's by then. */
+    synchronized void close() {
+        stored = false;
+    }
+
+    private void change(Map<String, String> next) {
+        if (stored && !next.equals(values)) {
+            file.write(next);
+        }
+        values = next;
+    }
+
+    /**
+     * Returns why a member's disk is rejected, if it is.
+     *
+     * @param remember whether to store the disk durably if it is the member's first
+     */
+    public synchronized Optional<String> rejectionOf(PeerHello other, boolean remember) {
+        String member = Long.toHexString(other.memberId());
+        String known = values.get(member);
+        if (known != null && !known.equals(other.incarnation().toString())) {
+            return Optional.of(hadAnotherDisk(other.memberId()) + ": a node that lost its disk must not vote again;"
+                    + " start it with an empty --data-dir and --initial-cluster-state existing");
+        }
+        if (remember) {
+            Map<String, String> next = new TreeMap<>(values);
+            if (known == null) {
+                next.put(member, other.incarnation().toString());
+                next.put(member + UNANSWERED, "");
+            }
+            if (ClusterMember.isPeerUrl(other.peerUrl())) {
+                next.put(member + URL, other.peerUrl());
+            }
+            change(next);
+        }
+        return Optional.empty();
+    }
+
+    /** How the rejection of a member's disk begins. The member recognizes it by that, so it is part of the protocol. */
+    public static String hadAnotherDisk(long member) {
+        return "member " + Long.toHexString(member) + " had another disk before";
+    }
+
+    /** A member has accepted this node's disk. */
+    public synchronized void acceptedBy(long member) {
+        Map<String, String> next = new TreeMap<>(values);
+        next.remove(Long.toHexString(member) + UNANSWERED);
+        change(next);
+    }
+
+    /** Whether a member has ever accepted this node's disk. */
+    public synchronized boolean wasAcceptedBy(long member) {
+        String id = Long.toHexString(member);
+        return values.containsKey(id) && !values.containsKey(id + UNANSWERED);
+    }
+
+    /** The peer URLs in the file of a directory; none if the file is damaged. */
+    static List<String> peerUrlsIn(Path directory) {
+        return DurableProperties.readIfWhole(directory.resolve(FILE)).entrySet().stream()
+                .filter(line -> line.getKey().endsWith(URL))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+}

@@ -1,0 +1,157 @@
+package io.mandate.server.raft.identity;
+
+import io.mandate.server.meter.Quoted;
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.ReplicaOptions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at the directory in which a node is about to begin a new, empty store, for signs that the operator meant one
+ * with data. It changes nothing. Files that it does not know are only logged, because certificates and settings may be
+ * kept there.
+ */
+final class MistakenDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(MistakenDirectory.class);
+
+    /** Reaches {@code /var/lib/mandate/data} from {@code /var/lib}. */
+    private static final int LEVELS_BELOW = 2;
+
+    /** The search looks at no more entries of one directory. */
+    private static final int ENTRIES_MAX = 200;
+
+    private static final int NAMES_LOGGED_MAX = 5;
+
+    /** What file systems and a node's earlier attempts leave in a directory that counts as empty. */
+    private static final String HARMLESS = 
+            "lost\\+found|\\..*|lock|log|snapshots|self-signed-.*|.*-unfinished|" + RefusedDisk.FILE;
+
+    private final ReplicaOptions node;
+    private final Path directory;
+
+    private MistakenDirectory(ReplicaOptions node) {
+        this.node = node;
+        this.directory = node.dataDirectory().toAbsolutePath().normalize();
+    }
+
+    /**
+     * Checks the directory, unless it has an identity or the node joins a running cluster, whose data it then gets.
+     *
+     * @throws IdentityException if it is, contains or is part of a directory with data
+     */
+    static void requireNoneMeant(ReplicaOptions node) {
+        boolean hasBeenUsed = Stream.of(IdentityFile.FILE, KnownDisks.FILE, DiskRepair.UNFINISHED)
+                .anyMatch(name -> Files.exists(node.dataDirectory().resolve(name)));
+        if (!hasBeenUsed && !node.joinExisting()) {
+            MistakenDirectory check = new MistakenDirectory(node);
+            check.lookAbove();
+            check.lookInto(check.directory, LEVELS_BELOW);
+            check.warnOfOtherFiles();
+        }
+    }
+
+    private void lookAbove() {
+        Path below = directory;
+        for (Path above = below.getParent(); above != null; below = above, above = above.getParent()) {
+            if (isEtcdMember(above)) {
+                throw ofEtcd(above);
+            }
+            boolean isItsPart = (below.endsWith("log") || below.endsWith("snapshots")) && hasIdentity(above);
+            if (isItsPart || (hasThisName(above) && hasThisUrl(above))) {
+                throw refusal("is inside the data directory " + above + ". Start with --data-dir " + above);
+            }
+        }
+    }
+
+    private void lookInto(Path place, int levels) {
+        if (isEtcdMember(place)) {
+            throw ofEtcd(place);
+        }
+        if (isEtcdMember(place.resolve("member"))) {
+            throw ofEtcd(place.resolve("member"));
+        }
+        if (hasThisName(place)) {
+            throw refusal("has no data itself, but contains the data directory " + place + " of this node. Start with"
+                    + " --data-dir " + place + ", or move that elsewhere to begin a new store");
+        }
+        if (levels > 0) {
+            entries(place).stream()
+                    .filter(child -> Files.isDirectory(child) && !DiskRepair.isCopy(child))
+                    .forEach(child -> lookInto(child, levels - 1));
+        }
+    }
+
+    /** Whether it is the directory {@code member} of etcd, whose WAL may be elsewhere. */
+    private static boolean isEtcdMember(Path place) {
+        return Files.exists(place.resolve("snap").resolve("db"))
+                || entries(place.resolve("wal")).stream()
+                        .anyMatch(file -> name(file).matches("\\p{XDigit}{16}-\\p{XDigit}{16}\\.wal"));
+    }
+
+    private static boolean hasIdentity(Path place) {
+        return Files.isRegularFile(place.resolve(IdentityFile.FILE)) && Files.isDirectory(place.resolve("log"));
+    }
+
+    private static Map<String, String> identityIn(Path place) {
+        return hasIdentity(place) ? IdentityFile.in(place) : Map.of();
+    }
+
+    /** Other nodes may keep their directories anywhere. That of 5c16062 has an id instead of a name. */
+    private boolean hasThisName(Path place) {
+        Map<String, String> identity = identityIn(place);
+        return node.node().equals(identity.get(IdentityFile.NODE))
+                || Long.toHexString(node.memberId()).equals(identity.get(IdentityFile.MEMBER));
+    }
+
+    private boolean hasThisUrl(Path place) {
+        return IdentityFile.membersOf(identityIn(place)).values().stream()
+                .map(node::peerUrl)
+                .anyMatch(node.peerUrl(node.ownAddress())::equals);
+    }
+
+    private void warnOfOtherFiles() {
+        List<String> names = entries(directory).stream()
+                .map(MistakenDirectory::name)
+                .filter(name -> !name.matches(HARMLESS))
+                .limit(NAMES_LOGGED_MAX)
+                .toList();
+        if (!names.isEmpty()) {
+            LOG.warn(
+                    "data-dir-not-empty data-dir={} files={} remedy=\"check --data-dir: a new store begins here\"",
+                    directory,
+                    Quoted.of(String.join(" ", names)));
+        }
+    }
+
+    private static String name(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+
+    /** A directory that cannot be listed shows no sign. If it is the node's own, opening it says why. */
+    private static List<Path> entries(Path place) {
+        if (!Files.isDirectory(place)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(place)) {
+            return files.limit(ENTRIES_MAX).sorted().toList();
+        } catch (IOException | UncheckedIOException unreadable) {
+            return List.of();
+        }
+    }
+
+    private IdentityException ofEtcd(Path member) {
+        return refusal("is that of etcd (" + member + "), whose files Mandate cannot read. Give the node an empty"
+                + " --data-dir, and copy the keys from the running etcd with 'mandate copy'");
+    }
+
+    private IdentityException refusal(String finding) {
+        return new IdentityException("this node would serve an empty store: --data-dir " + directory + " " + finding);
+    }
+}

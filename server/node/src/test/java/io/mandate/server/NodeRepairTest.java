@@ -1,0 +1,214 @@
+package io.mandate.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.StatusRuntimeException;
+import io.mandate.etcdapi.KVGrpc;
+import io.mandate.etcdapi.MaintenanceGrpc;
+import io.mandate.etcdapi.PutRequest;
+import io.mandate.etcdapi.RangeRequest;
+import io.mandate.etcdapi.RangeResponse;
+import io.mandate.etcdapi.StatusRequest;
+import io.mandate.etcdapi.StatusResponse;
+import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.identity.UntrustedDisk;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole nodes that start on a damaged data directory, or with flags that do not fit it. */
+@Tag("integration")
+@Timeout(300)
+class NodeRepairTest {
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    private static final List<String> NAMES = List.of("n1", "n2", "n3");
+
+    @TempDir
+    Path directory;
+
+    private final Map<String, URI> peerUrls = new TreeMap<>();
+    private final Map<String, URI> clientUrls = new TreeMap<>();
+    private final Map<String, Node> running = new TreeMap<>();
+
+    @BeforeEach
+    void choosePorts() throws IOException {
+        List<Integer> ports = FreePorts.find(2 * NAMES.size());
+        for (int i = 0; i < NAMES.size(); i++) {
+            peerUrls.put(NAMES.get(i), URI.create("http://127.0.0.1:" + ports.get(2 * i)));
+            clientUrls.put(NAMES.get(i), URI.create("http://127.0.0.1:" + ports.get(2 * i + 1)));
+        }
+    }
+
+    @AfterEach
+    void stopAll() {
+        running.values().forEach(Node::close);
+        running.clear();
+    }
+
+    private NodeOptions.Builder alone(String name) {
+        return NodeOptions.builder(name, directory.resolve(name))
+                .listenClientUrls(List.of(Objects.requireNonNull(clientUrls.get(name))))
+                .listenPeerUrl(Objects.requireNonNull(peerUrls.get(name)));
+    }
+
+    private NodeOptions.Builder member(String name) {
+        return alone(name).initialCluster(peerUrls);
+    }
+
+    private Node start(NodeOptions.Builder builder) throws IOException {
+        NodeOptions options = builder.build();
+        Node node = Node.start(options);
+        running.put(options.name(), node);
+        return node;
+    }
+
+    private void stop(String name) {
+        Objects.requireNonNull(running.remove(name)).close();
+    }
+
+    /** Repeats a call while leaders change. */
+    private <T> T call(String name, Function<ManagedChannel, T> call) {
+        URI url = Objects.requireNonNull(clientUrls.get(name));
+        ManagedChannel channel = ManagedChannelBuilder.forAddress(url.getHost(), url.getPort())
+                .usePlaintext()
+                .proxyDetector(address -> null)
+                .build();
+        try {
+            return Eventually.eventually("an answer of " + name, () -> attempt(call, channel), Optional::isPresent)
+                    .orElseThrow();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static <T> Optional<T> attempt(Function<ManagedChannel, T> call, ManagedChannel channel) {
+        try {
+            return Optional.of(call.apply(channel));
+        } catch (StatusRuntimeException failed) {
+            return Optional.empty();
+        }
+    }
+
+    private RangeResponse read(String name) {
+        return call(name, channel -> KVGrpc.newBlockingStub(channel)
+                .range(RangeRequest.newBuilder().setKey(KEY).build()));
+    }
+
+    private void startClusterWithAKey() throws Exception {
+        for (String name : NAMES) {
+            start(member(name));
+        }
+        for (Node node : running.values()) {
+            node.ready().get(60, TimeUnit.SECONDS);
+        }
+        call("n1", channel -> KVGrpc.newBlockingStub(channel)
+                .put(PutRequest.newBuilder().setKey(KEY).build()));
+    }
+
+    private static void flip(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[40] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    private interface Damage {
+        void to(Path data) throws IOException;
+    }
+
+    private void assertRepaired(Damage damage, NodeOptions.Builder flags) throws Exception {
+        long before = read("n3").getHeader().getMemberId();
+        stop("n3");
+        Path data = directory.resolve("n3");
+        damage.to(data);
+        start(flags).ready().get(60, TimeUnit.SECONDS);
+        RangeResponse repaired = read("n3");
+        assertThat(repaired.getCount()).isEqualTo(1);
+        assertThat(repaired.getHeader().getMemberId()).isNotEqualTo(before);
+        assertThat(data.resolve("damaged.1/log")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void aMemberWithADamagedLogIsRepairedAndKeepsItsNewId() throws Exception {
+        startClusterWithAKey();
+        assertRepaired(data -> flip(data.resolve("log/0000000000000001.log")), member("n3"));
+        long id = read("n3").getHeader().getMemberId();
+        stop("n3");
+        start(member("n3"));
+        assertThat(read("n3").getHeader().getMemberId()).isEqualTo(id);
+    }
+
+    @Test
+    @Tag("servers")
+    void everyFileIsRepairedWhateverTheFlagsSay() throws Exception {
+        startClusterWithAKey();
+        assertRepaired(data -> flip(data.resolve("identity")), alone("n3"));
+        assertRepaired(data -> flip(data.resolve("members")), alone("n3"));
+        assertRepaired(data -> Files.delete(data.resolve("identity")), member("n3").joinExisting(true));
+        assertRepaired(data -> UntrustedDisk.mark(data, "its hash differs"), member("n3"));
+        assertThat(directory.resolve("n3/untrusted")).doesNotExist();
+    }
+
+    @Test
+    void theOnlyMemberNamesTheFileAndTheRestore() throws Exception {
+        start(alone("n1")).ready().get(60, TimeUnit.SECONDS);
+        stop("n1");
+        Path identity = directory.resolve("n1/identity");
+        flip(identity);
+        byte[] damaged = Files.readAllBytes(identity);
+        assertThatThrownBy(() -> start(alone("n1")))
+                .isInstanceOf(DamagedFileException.class)
+                .hasMessageContainingAll(identity + " is damaged", "mandate snapshot restore");
+        assertThat(identity).hasBinaryContent(damaged);
+    }
+
+    @Test
+    void aClusterOfOneDoesNotStartWithTheFlagsOfThreeUnlessItWasForced() throws Exception {
+        start(alone("n1")).ready().get(60, TimeUnit.SECONDS);
+        stop("n1");
+        for (boolean existing : List.of(false, true)) {
+            assertThatThrownBy(() -> start(member("n1").joinExisting(existing)))
+                    .isInstanceOf(IdentityException.class)
+                    .hasMessageContainingAll("a store of its own", "mandate member add");
+        }
+        for (boolean forced : List.of(true, false, false)) {
+            start(member("n1").forceNewCluster(forced)).ready().get(60, TimeUnit.SECONDS);
+            stop("n1");
+        }
+    }
+
+    @Test
+    void aRestartedSurvivorSaysThatItHasMoreThanItsRevisionShows() throws Exception {
+        startClusterWithAKey();
+        read("n3");
+        Function<ManagedChannel, StatusResponse> status =
+                channel -> MaintenanceGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance());
+        StatusResponse before = call("n3", status);
+        assertThat(before.getErrorsList()).isEmpty();
+        stopAll();
+        start(member("n3"));
+        assertThat(call("n3", status).getErrorsList())
+                .filteredOn(error -> error.startsWith("revision unknown"))
+                .map(error -> Long.parseLong(error.replaceAll("\\D", "")))
+                .singleElement()
+                .matches(logged -> logged >= before.getRaftAppliedIndex());
+    }
+}
