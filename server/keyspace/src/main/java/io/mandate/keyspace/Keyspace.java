@@ -1,12 +1,15 @@
 package io.mandate.keyspace;
 
 import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.AnswerRules;
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.HistoryPage;
+import io.mandate.keyspace.api.HistoryQuery;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Lease;
@@ -17,10 +20,12 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
+import io.mandate.keyspace.state.AnswerForecast;
 import io.mandate.keyspace.state.Applier;
 import io.mandate.keyspace.state.ReadSize;
 import io.mandate.keyspace.state.State;
 import io.mandate.keyspace.state.Trimmer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,6 +37,13 @@ import java.util.Optional;
  * the writer.
  */
 public final class Keyspace {
+    /**
+     * The most {@link #heapBytes} that keys take for a byte of {@link #sizeBytes}, even if all are deleted at once. The
+     * worst case is keys and values of a few bytes that were put again and are on a lease. Without either it is 1.5,
+     * and it falls towards 1 as values grow: 1.2 for 100 bytes, 1.04 for 1,000.
+     */
+    public static final double HEAP_BYTES_PER_SIZE_BYTE_MAX = 1.75;
+
     private final State state;
     private final Applier applier;
     private final Trimmer trimmer;
@@ -65,28 +77,53 @@ public final class Keyspace {
      * @param index the log index of the entry; several requests of a batch may share it
      * @param term the term of the entry
      */
+    public Applied apply(long index, long term, Request request, AnswerRules rules) {
+        return applier.apply(index, term, request, rules);
+    }
+
+    /** Applies a request whose answer is known to be small. Writer only. */
     public Applied apply(long index, long term, Request request) {
-        return applier.apply(index, term, request);
+        return apply(index, term, request, AnswerRules.UNLIMITED);
+    }
+
+    /**
+     * Whether the {@linkplain AnswerSize answer} to a request would be above {@code bytesMax} if it were applied now,
+     * as far as can be told without applying it. False for a request that has been applied. Writer only.
+     */
+    public boolean answerWouldExceed(Request request, long bytesMax) {
+        return AnswerForecast.exceeds(state, request, bytesMax);
     }
 
     /**
      * Reads a range at one revision. Returns {@link Outcome.Ranged}, or {@link Outcome.Refused} for a compacted or
-     * future revision.
+     * future revision, and for an {@linkplain AnswerSize answer} above {@code answerBytesMax}. Until its key-values are
+     * read, the outcome takes at most a 20th of its size.
      */
+    public Outcome range(TxnOperation.Range range, long answerBytesMax) {
+        return reader.range(range, answerBytesMax);
+    }
+
+    /** Reads a range whose answer is known to be small, as by its limit. */
     public Outcome range(TxnOperation.Range range) {
-        return reader.range(range);
+        return range(range, Long.MAX_VALUE);
     }
 
     /**
-     * Executes a {@linkplain TxnOperation.Txn#isReadOnly read-only} transaction at one revision.
+     * Executes a {@linkplain TxnOperation.Txn#isReadOnly read-only} transaction at one revision. The bound is that of
+     * all its ranges together.
      *
      * @throws IllegalArgumentException if the transaction is not read-only
      */
-    public Outcome read(TxnOperation.Txn txn) {
+    public Outcome read(TxnOperation.Txn txn, long answerBytesMax) {
         if (!txn.isReadOnly()) {
             throw new IllegalArgumentException("a transaction that is not read-only must be applied");
         }
-        return reader.txn(txn);
+        return reader.txn(txn, answerBytesMax);
+    }
+
+    /** Executes a read-only transaction whose answer is known to be small. */
+    public Outcome read(TxnOperation.Txn txn) {
+        return read(txn, Long.MAX_VALUE);
     }
 
     /**
@@ -100,16 +137,21 @@ public final class Keyspace {
     }
 
     /**
-     * Reads the history of a range of keys from {@code fromRevision} on.
+     * Reads history from {@code fromRevision} on. The page ends before the revision with which it would be too large.
      *
      * @param eventsMax the number of changes to examine, also of other keys, 1 or more; the page ends with the revision
      *     in which it is reached
      */
-    public HistoryPage history(long fromRevision, KeyRange keys, int eventsMax) {
+    public HistoryPage history(long fromRevision, HistoryQuery query, int eventsMax) {
         if (eventsMax < 1) {
             throw new IllegalArgumentException("eventsMax " + eventsMax + " is below 1");
         }
-        return reader.history(fromRevision, keys, eventsMax);
+        return HistoryReader.read(state, fromRevision, query, eventsMax);
+    }
+
+    /** Reads the history of a range of keys whose revisions are known to be small. */
+    public HistoryPage history(long fromRevision, KeyRange keys, int eventsMax) {
+        return history(fromRevision, HistoryQuery.of(keys, Long.MAX_VALUE), eventsMax);
     }
 
     /** The latest revision; 1 for an empty store. */
@@ -150,13 +192,13 @@ public final class Keyspace {
         return state.leaseCount();
     }
 
-    /** All leases, in no particular order. */
-    public List<Lease> leases() {
+    /** All leases, in no particular order: a view, which may show later changes. */
+    public Collection<Lease> leases() {
         return state.leases();
     }
 
-    /** The keys attached to a lease, in key order; empty if there is no such lease. */
-    public List<Bytes> keysOf(long leaseId) {
+    /** The keys attached to a lease, in key order: a view, as {@link #leases}. Empty if there is no such lease. */
+    public Collection<Bytes> keysOf(long leaseId) {
         return state.keysOf(leaseId);
     }
 
@@ -180,7 +222,7 @@ public final class Keyspace {
         return state.alarms();
     }
 
-    /** The approximate memory of keys and values, including their history and overhead. The space quota limits it. */
+    /** The keys and values of all versions, and 100 bytes for each. The space quota limits it. */
     public long sizeBytes() {
         return state.sizeBytes();
     }
@@ -188,6 +230,25 @@ public final class Keyspace {
     /** As {@link #sizeBytes}, without superseded versions. */
     public long sizeInUseBytes() {
         return state.sizeInUseBytes();
+    }
+
+    /**
+     * A bound of the heap that the keyspace needs: for keys and their history, leases, users, roles, alarms, sessions
+     * and kept answers, and for the tombstones of all keys that exist. So a delete, a revocation or an expiry adds
+     * nothing to it, except for an answer that is kept.
+     *
+     * <p>Keys take up to {@link #HEAP_BYTES_PER_SIZE_BYTE_MAX} times {@link #sizeBytes}. The rest is not in that size:
+     * 56 bytes for a lease and 176 more if it has several keys, 96 for a session, and up to 1.75 times the bound of
+     * kept answers. Not counted are 1 MB that every keyspace may take, and what a collector wastes around large arrays.
+     * References are taken to be compressed; with 8 bytes each, small keys take up to 1.5 times as much.
+     */
+    public long heapBytes() {
+        return state.heapBytes();
+    }
+
+    /** The size of the answers kept for retries, as {@link AnswerRules#keptBytesMax} counts it. Writer only. */
+    public long keptAnswerBytes() {
+        return state.keptAnswerBytes();
     }
 
     /** The log index of the last applied entry. */

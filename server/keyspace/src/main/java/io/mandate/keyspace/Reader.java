@@ -1,23 +1,18 @@
 package io.mandate.keyspace;
 
-import io.mandate.keyspace.api.Bytes;
-import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.HashKv;
-import io.mandate.keyspace.api.HistoryPage;
-import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.index.Pins;
-import io.mandate.keyspace.index.Version;
 import io.mandate.keyspace.snapshot.ContentHash;
 import io.mandate.keyspace.snapshot.KeyRecords;
+import io.mandate.keyspace.state.Allowance;
 import io.mandate.keyspace.state.Evaluation;
 import io.mandate.keyspace.state.RangeCheck;
+import io.mandate.keyspace.state.RangeScan;
 import io.mandate.keyspace.state.State;
 import io.mandate.keyspace.state.TxnBranches;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Reads concurrently with the writer, without locks.
@@ -36,8 +31,8 @@ final class Reader {
         this.state = state;
     }
 
-    Outcome range(TxnOperation.Range range) {
-        return read(snapshot -> {
+    Outcome range(TxnOperation.Range range, long answerBytesMax) {
+        return read(answerBytesMax, snapshot -> {
             if (range.revision() > 0) {
                 Reason reason = snapshot.check().refusalOf(range.revision());
                 if (reason != null) {
@@ -48,42 +43,12 @@ final class Reader {
         });
     }
 
-    Outcome txn(TxnOperation.Txn txn) {
-        return read(snapshot -> {
+    Outcome txn(TxnOperation.Txn txn, long answerBytesMax) {
+        return read(answerBytesMax, snapshot -> {
             TxnBranches branches = TxnBranches.of(txn, compare -> Evaluation.holds(state, compare, snapshot.revision));
             Reason reason = branches.firstRefusal(snapshot.check());
             return reason != null ? new Outcome.Refused(snapshot.revision, reason) : branches.execute(snapshot);
         });
-    }
-
-    HistoryPage history(long fromRevision, KeyRange keys, int eventsMax) {
-        long compacted = state.compactedRevision();
-        if (fromRevision < compacted) {
-            return new HistoryPage.Compacted(compacted);
-        }
-        long revision = state.revision();
-        long nextRevision = Math.max(fromRevision, revision + 1);
-        List<Event> events = new ArrayList<>();
-        long lastRevision = fromRevision;
-        int examined = 0;
-        for (long position = state.historyPosition(fromRevision); ; position++) {
-            Version version = state.historyAt(position);
-            if (version == null || version.modRevision() > revision) {
-                break;
-            }
-            if (examined >= eventsMax && version.modRevision() != lastRevision) {
-                nextRevision = version.modRevision();
-                break;
-            }
-            examined++;
-            lastRevision = version.modRevision();
-            if (contains(keys, version.key())) {
-                events.add(version.toEvent(version.modRevision() > compacted ? version.previous() : null));
-            }
-        }
-        return state.cutRevision() > fromRevision
-                ? new HistoryPage.Compacted(state.compactedRevision())
-                : new HistoryPage.Events(events, nextRevision, revision);
     }
 
     HashKv hashKv(long requestedRevision) {
@@ -108,13 +73,9 @@ final class Reader {
         }
     }
 
-    private static boolean contains(KeyRange keys, byte[] key) {
-        return keys.contains(Bytes.owning(key));
-    }
-
-    private Outcome read(Attempt attempt) {
+    private Outcome read(long answerBytesMax, Attempt attempt) {
         for (int i = 0; i < OPTIMISTIC_READS_MAX; i++) {
-            Snapshot snapshot = new Snapshot(state.compactedRevision(), state.revision());
+            Snapshot snapshot = new Snapshot(state.compactedRevision(), state.revision(), answerBytesMax);
             Outcome outcome = attempt.at(snapshot);
             if (snapshot.isValid(outcome)) {
                 return outcome;
@@ -124,7 +85,7 @@ final class Reader {
             long revision = state.revision();
             try (Pins.Pin pin = state.pin(revision)) {
                 if (state.cutRevision() <= pin.revision()) {
-                    Snapshot snapshot = new Snapshot(state.compactedRevision(), revision);
+                    Snapshot snapshot = new Snapshot(state.compactedRevision(), revision, answerBytesMax);
                     Outcome outcome = attempt.at(snapshot);
                     if (snapshot.isValid(outcome)) {
                         return outcome;
@@ -142,9 +103,11 @@ final class Reader {
     private final class Snapshot extends TxnBranches.Executor {
         private final long compactedRevision;
         private final long revision;
+        private final Allowance allowance;
         private long oldestRead;
 
-        Snapshot(long compactedRevision, long revision) {
+        Snapshot(long compactedRevision, long revision, long answerBytesMax) {
+            this.allowance = Allowance.building(answerBytesMax);
             this.compactedRevision = compactedRevision;
             this.revision = revision;
             this.oldestRead = revision;
@@ -161,14 +124,16 @@ final class Reader {
 
         /** Whether no version that determines {@code outcome} was removed during the read. */
         boolean isValid(Outcome outcome) {
-            return state.cutRevision() <= (outcome instanceof Outcome.Refused ? revision : oldestRead);
+            boolean hasRead = allowance.isExceeded() || !(outcome instanceof Outcome.Refused);
+            return state.cutRevision() <= (hasRead ? oldestRead : revision);
         }
 
         @Override
         public Outcome range(TxnOperation.Range range) {
             long readRevision = range.revision() > 0 ? range.revision() : revision;
             oldestRead = Math.min(oldestRead, readRevision);
-            return Evaluation.range(state, range, readRevision, revision);
+            Outcome ranged = RangeScan.read(state, range, readRevision, revision, allowance);
+            return allowance.isExceeded() ? new Outcome.Refused(revision, Reason.ANSWER_TOO_LARGE) : ranged;
         }
 
         @Override

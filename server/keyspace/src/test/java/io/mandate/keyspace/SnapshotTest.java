@@ -247,7 +247,7 @@ class SnapshotTest {
         assertThat(actual.eventsFrom(e.compactedRevision())).isEqualTo(expected.eventsFrom(e.compactedRevision()));
         assertThat(a.leases()).containsExactlyInAnyOrderElementsOf(e.leases());
         for (Lease lease : e.leases()) {
-            assertThat(a.keysOf(lease.id())).isEqualTo(e.keysOf(lease.id()));
+            assertThat(a.keysOf(lease.id())).containsExactlyElementsOf(e.keysOf(lease.id()));
         }
         assertThat(a.appliedIndex()).isEqualTo(e.appliedIndex());
         assertThat(a.members()).isEqualTo(e.members());

@@ -12,6 +12,7 @@ import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.http.ClientPort;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
+import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.metrics.EtcdMetrics;
@@ -127,8 +128,10 @@ public final class Node implements AutoCloseable {
     }
 
     private EtcdApi.Group group(RaftReplica replica) {
+        int groups = options.raft().groups();
+        AnswerLimits answers = AnswerLimits.of(replica.memory(), groups, options.raft().requestBytesMax());
         WatchHub hub = new WatchHub(
-                replica::keyspace, options.watches().share(options.raft().groups()));
+                replica::keyspace, options.watches().share(groups), answers.readBytesMax(), System::nanoTime);
         replica.addListener(hub);
         return new EtcdApi.Group(replica, hub, new LeaseKeeper(replica));
     }

@@ -1,6 +1,7 @@
 package io.mandate.keyspace.api;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of applying a request.
@@ -8,8 +9,29 @@ import java.util.List;
  * @param events the changes, in order, for watchers; all of one revision, except for an expiry, which has a revision
  *     for each lease
  * @param leaseChanges the leases that started or ended
+ * @param omitted not null if there were more than {@link #EVENTS_MAX} changes. {@code events} is then empty, and those
+ *     who need the changes read them from history
  */
-public record Applied(Outcome outcome, List<Event> events, List<LeaseChange> leaseChanges) {
+public record Applied(Outcome outcome, List<Event> events, List<LeaseChange> leaseChanges, @Nullable Omitted omitted) {
+    /** The most events of one request: 2 MB of objects. */
+    public static final int EVENTS_MAX = 10_000;
+
+    /** A result with all its events. */
+    public Applied(Outcome outcome, List<Event> events, List<LeaseChange> leaseChanges) {
+        this(outcome, events, leaseChanges, null);
+    }
+
+    public Applied withOutcome(Outcome other) {
+        return new Applied(other, events, leaseChanges, omitted);
+    }
+
+    /**
+     * What is known of changes that are too many for events.
+     *
+     * @param putBytes the size of the keys and values that were put
+     */
+    public record Omitted(long putBytes) {}
+
 
     /** A lease started or ended. */
     public sealed interface LeaseChange {

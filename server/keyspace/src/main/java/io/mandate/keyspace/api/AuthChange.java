@@ -42,6 +42,11 @@ public record AuthChange(
         return new AuthChange(kind, user, role, null, null);
     }
 
+    /** Whether users and roles take more memory afterwards. */
+    public boolean adds() {
+        return kind == Kind.ADD_USER || kind == Kind.ADD_ROLE || kind == Kind.GRANT_ROLE || kind == Kind.GRANT_PERMISSION;
+    }
+
     @Override
     public <R> R accept(Handler<R> handler) {
         return handler.authChange(this);

@@ -22,6 +22,9 @@ public sealed interface HistoryPage {
         }
     }
 
+    /** The events of {@code revision} alone are above the query's bound; earlier revisions have none for it. */
+    record TooLarge(long revision) implements HistoryPage {}
+
     /** The requested revision is older than {@code compactedRevision}. */
     record Compacted(long compactedRevision) implements HistoryPage {}
 }

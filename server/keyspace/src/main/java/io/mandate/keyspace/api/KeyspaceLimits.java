@@ -5,7 +5,8 @@ package io.mandate.keyspace.api;
  *
  * @param answersPerSessionMax the answers of one client session; older ones are forgotten, and a retry of their
  *     requests is refused
- * @param answerBytesMax the memory of the answers of all sessions; beyond it the oldest are forgotten
+ * @param answerBytesMax the memory of the answers of all sessions; beyond it the oldest are forgotten. The
+ *     {@link AnswerRules} of an entry can lower it
  */
 public record KeyspaceLimits(int answersPerSessionMax, long answerBytesMax) {
 

@@ -44,7 +44,14 @@ public sealed interface Outcome {
             /** A change that would shut root out, or a permission for no key. */
             INVALID_AUTH_CHANGE,
             /** One of the limits in {@link AuthState}. */
-            AUTH_LIMIT
+            AUTH_LIMIT,
+            /** The {@linkplain AnswerSize size} of the answer would be above its bound. */
+            ANSWER_TOO_LARGE,
+            /**
+             * Unlike after any other refusal, the request has been applied, now or before: only its answer is above the
+             * bound, and is not given. See {@link AnswerRules#isReplicated}.
+             */
+            ANSWER_LOST
         }
     }
 
@@ -56,7 +63,7 @@ public sealed interface Outcome {
      */
     record Ranged(long revision, List<KeyValue> keyValues, long count, boolean more) implements Outcome {
         public Ranged {
-            keyValues = List.copyOf(keyValues);
+            keyValues = KeyValueView.immutable(keyValues);
         }
     }
 
@@ -66,7 +73,7 @@ public sealed interface Outcome {
     /** The outcome of a delete; {@code previous} is empty unless it was requested. */
     record Deleted(long revision, long count, List<KeyValue> previous) implements Outcome {
         public Deleted {
-            previous = List.copyOf(previous);
+            previous = KeyValueView.immutable(previous);
         }
     }
 

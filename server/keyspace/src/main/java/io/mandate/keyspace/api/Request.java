@@ -7,10 +7,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authVersion the {@link AuthState#version} by which the caller may do this; the request is refused if that is
  *     out of date when it is applied (A1)
+ * @param answerBound not part of the request's encoding: the batch has it, if its format allows
  */
-public record Request(Command command, @Nullable RequestId id, long authVersion) {
+public record Request(Command command, @Nullable RequestId id, long authVersion, AnswerBound answerBound) {
     /** The version of a node's own requests, which need no permission. */
     public static final long UNCHECKED = 0;
+
+    /** A request without a bound of its own for its answer. */
+    public Request(Command command, @Nullable RequestId id, long authVersion) {
+        this(command, id, authVersion, AnswerBound.NONE);
+    }
 
     /** A request that needs no permission. */
     public Request(Command command, @Nullable RequestId id) {
@@ -20,6 +26,10 @@ public record Request(Command command, @Nullable RequestId id, long authVersion)
     /** A request without an id, which is applied as often as it is sent. */
     public static Request of(Command command) {
         return new Request(command, null);
+    }
+
+    public Request with(AnswerBound bound) {
+        return bound.equals(answerBound) ? this : new Request(command, id, authVersion, bound);
     }
 
     /**

@@ -26,9 +26,14 @@ public final class OutcomeCodec {
 
     /** The size of the encoding, in bytes. */
     public static int size(Outcome outcome) {
+        return Math.toIntExact(longSize(outcome));
+    }
+
+    /** As {@link #size}, for an outcome that may be too large to be encoded. */
+    public static long longSize(Outcome outcome) {
         Sink.Size size = new Sink.Size();
         write(outcome, size);
-        return size.size();
+        return size.longSize();
     }
 
     /**

@@ -64,6 +64,10 @@ public abstract class Sink {
             return Math.toIntExact(size);
         }
 
+        long longSize() {
+            return size;
+        }
+
         @Override
         public void octet(int octet) {
             size++;

@@ -1,8 +1,11 @@
 package io.mandate.keyspace.dedup;
 
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.codec.OutcomeCodec;
+import io.mandate.keyspace.codec.Sink;
 import io.mandate.keyspace.index.LongTable;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -19,15 +22,26 @@ public final class ClientSession extends LongTable.Entry {
      * added; only the writer uses the links.
      */
     public static final class Answer {
-        /** The memory of an answer in addition to its encoded size. */
-        private static final int OVERHEAD_BYTES = 64;
+        /** What the bound of kept answers counts for one beside its encoded size. */
+        static final int OVERHEAD_BYTES = 64;
+
+        /** A larger outcome that shares its key-values with the keyspace takes less memory than its encoding. */
+        private static final int ENCODED_BYTES_MAX = 1 << 20;
+
+        /** Above any bound, and far from an overflow. */
+        private static final long TOO_LARGE_BYTES = 1L << 60;
 
         public final long sessionId;
         public final long sequence;
         public final long owner;
         public final long stamp;
-        public final Outcome outcome;
         final long sizeBytes;
+
+        /** The {@linkplain AnswerSize size} of the outcome, or {@link Integer#MAX_VALUE} if that is less. */
+        public final int answerBytes;
+
+        /** The encoding ({@code byte[]}), which keeps no version from being freed; or the outcome. */
+        private final Object content;
 
         @Nullable
         Answer before;
@@ -36,12 +50,40 @@ public final class ClientSession extends LongTable.Entry {
         Answer after;
 
         public Answer(long sessionId, long sequence, long stamp, Outcome outcome, long owner) {
+            this(sessionId, sequence, stamp, outcome, owner, false);
+        }
+
+        /** @param mayShare whether a large outcome is kept as it is */
+        Answer(long sessionId, long sequence, long stamp, Outcome outcome, long owner, boolean mayShare) {
             this.owner = owner;
             this.sessionId = sessionId;
             this.sequence = sequence;
             this.stamp = stamp;
-            this.outcome = outcome;
-            this.sizeBytes = (long) OVERHEAD_BYTES + OutcomeCodec.size(outcome);
+            long encodedBytes = OutcomeCodec.longSize(outcome);
+            boolean isLost =
+                    outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Refused.Reason.ANSWER_LOST;
+            this.sizeBytes = isLost ? TOO_LARGE_BYTES : OVERHEAD_BYTES + encodedBytes;
+            this.answerBytes = (int) Math.min(Integer.MAX_VALUE, AnswerSize.of(outcome));
+            this.content = mayShare && encodedBytes > ENCODED_BYTES_MAX ? outcome : encode(outcome, encodedBytes);
+        }
+
+        private static byte[] encode(Outcome outcome, long encodedBytes) {
+            ByteBuffer encoded = ByteBuffer.allocate(Math.toIntExact(encodedBytes));
+            OutcomeCodec.write(outcome, encoded);
+            return encoded.array();
+        }
+
+        public Outcome outcome() {
+            return content instanceof byte[] encoded ? OutcomeCodec.read(ByteBuffer.wrap(encoded)) : (Outcome) content;
+        }
+
+        /** Writes the outcome as {@link OutcomeCodec} does. */
+        public void writeOutcome(Sink sink) {
+            if (content instanceof byte[] encoded) {
+                sink.octets(encoded);
+            } else {
+                OutcomeCodec.write((Outcome) content, sink);
+            }
         }
     }
 
@@ -95,12 +137,7 @@ public final class ClientSession extends LongTable.Entry {
 
     void add(Answer answer) {
         if (end == answers.length) {
-            int count = count();
-            @Nullable Answer[] larger = new Answer[Math.max(2, count * 2)];
-            System.arraycopy(answers, start, larger, 0, count);
-            answers = larger;
-            start = 0;
-            end = count;
+            resize();
         }
         int slot = slotOf(answer.sequence);
         System.arraycopy(answers, slot, answers, slot + 1, end - slot);
@@ -114,6 +151,18 @@ public final class ClientSession extends LongTable.Entry {
         System.arraycopy(answers, start, answers, start + 1, slot - start);
         answers[start++] = null;
         forgottenSequence = Math.max(forgottenSequence, answer.sequence);
+        if (answers.length > 4 * (count() + 1)) {
+            resize();
+        }
+    }
+
+    private void resize() {
+        int count = count();
+        @Nullable Answer[] resized = new Answer[Math.max(2, count * 2)];
+        System.arraycopy(answers, start, resized, 0, count);
+        answers = resized;
+        start = 0;
+        end = count;
     }
 
     private int slotOf(long sequence) {

@@ -1,5 +1,6 @@
 package io.mandate.keyspace.dedup;
 
+import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
@@ -16,11 +17,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Refusals are kept too: a request that was refused must not be applied when it is sent again.
  */
 public final class ClientSessions {
+    /** An answer's object, the header and padding of its array, and its slots in the session. */
+    private static final int ANSWER_HEAP_BYTES = 72 + 24 + 16;
+
+    /** A session's object, its smallest array, and its slots in the table. */
+    private static final int SESSION_HEAP_BYTES = 48 + 32 + 16;
+
     private final LongTable<ClientSession> table = new LongTable<>();
     private final KeyspaceLimits limits;
     private @Nullable Answer oldest;
     private @Nullable Answer newest;
     private long answerBytes;
+    private long answerCount;
     private long stamps;
 
     public ClientSessions(KeyspaceLimits limits) {
@@ -28,14 +36,14 @@ public final class ClientSessions {
     }
 
     /**
-     * The outcome of the first application of this request; null if it is new, or if its answer was
+     * The answer of the first application of this request; null if it is new, or if its answer was
      * {@linkplain #isForgotten forgotten}.
      */
     @Nullable
-    public Outcome firstOutcome(Request.RequestId id) {
+    public Answer firstAnswer(Request.RequestId id) {
         ClientSession session = table.get(id.sessionId());
         Answer answer = session == null ? null : session.find(id.sequence());
-        return answer == null || answer.owner != id.owner() ? null : answer.outcome;
+        return answer == null || answer.owner != id.owner() ? null : answer;
     }
 
     /** Whether a request without a kept answer, or with that of another owner, may have been applied before. */
@@ -44,16 +52,38 @@ public final class ClientSessions {
         return session != null && (id.sequence() <= session.forgottenSequence() || session.find(id.sequence()) != null);
     }
 
-    public void remember(Request.RequestId id, Outcome outcome) {
+    /** Keeps an outcome. One that was lost counts as larger than the bound, so all answers are forgotten with it. */
+    public void remember(Request.RequestId id, Outcome outcome, AnswerRules rules) {
         stamps++;
-        restore(new Answer(id.sessionId(), id.sequence(), stamps, outcome, id.owner()));
+        restore(new Answer(id.sessionId(), id.sequence(), stamps, outcome, id.owner(), !rules.isReplicated()));
         ClientSession session = forChange(id.sessionId());
         if (session.count() > limits.answersPerSessionMax()) {
             forget(session, session.at(0));
         }
-        while (answerBytes > limits.answerBytesMax() && oldest != null) {
+        forgetBeyond(rules);
+    }
+
+    /** Forgets the oldest answers until the rest is within the bound. */
+    public void forgetBeyond(AnswerRules rules) {
+        while (answerBytes > bytesMax(rules) && oldest != null) {
             forget(forChange(oldest.sessionId), oldest);
         }
+    }
+
+    /** The bound of all kept answers. */
+    public long bytesMax(AnswerRules rules) {
+        return rules.isReplicated() ? Math.min(limits.answerBytesMax(), rules.keptBytesMax()) : limits.answerBytesMax();
+    }
+
+    /** The size of the kept answers, as their bound counts it. */
+    public long bytes() {
+        return answerBytes;
+    }
+
+    public long heapBytes() {
+        return answerBytes
+                + answerCount * (ANSWER_HEAP_BYTES - Answer.OVERHEAD_BYTES)
+                + (long) table.size() * SESSION_HEAP_BYTES;
     }
 
     /** Removes a session, if it exists. */
@@ -96,6 +126,7 @@ public final class ClientSessions {
         }
         newest = answer;
         answerBytes += answer.sizeBytes;
+        answerCount++;
     }
 
     private ClientSession forChange(long sessionId) {
@@ -129,5 +160,6 @@ public final class ClientSessions {
         answer.before = null;
         answer.after = null;
         answerBytes -= answer.sizeBytes;
+        answerCount--;
     }
 }

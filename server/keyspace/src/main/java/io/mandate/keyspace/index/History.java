@@ -1,6 +1,7 @@
 package io.mandate.keyspace.index;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +33,41 @@ public final class History {
     private volatile Segments segments = new Segments(0, new Version[0][]);
     private volatile long first;
     private volatile long end;
+    private long staged;
 
-    /** Appends an entry, which readers accept once its revision is published. Writer only. */
-    public void append(Version version) {
-        long position = end;
+    /** Writes an entry behind the end. A search does not find it before {@link #commit}. Writer only. */
+    public void stage(Version version) {
+        long position = staged++;
         int slot = (int) (position % SEGMENT_ENTRIES);
         if (slot == 0) {
             addSegment(position / SEGMENT_ENTRIES);
         }
         Segments current = segments;
         current.arrays[(int) (position / SEGMENT_ENTRIES - current.firstSegment)][slot] = version;
-        end = position + 1;
+    }
+
+    /** Removes and returns the last entry, which must be staged. Writer only. */
+    public Version unstage() {
+        long position = --staged;
+        Version version = Objects.requireNonNull(at(position));
+        Segments current = segments;
+        int slot = (int) (position % SEGMENT_ENTRIES);
+        int segment = (int) (position / SEGMENT_ENTRIES - current.firstSegment);
+        current.arrays[segment][slot] = null;
+        if (slot == 0) {
+            current.arrays[segment] = null;
+        }
+        return version;
+    }
+
+    /** Appends the staged entries, which readers accept once their revision is published. Writer only. */
+    public void commit() {
+        end = staged;
+    }
+
+    /** The position behind the last entry, staged or not. Writer only. */
+    public long staged() {
+        return staged;
     }
 
     /** The position of the first entry; {@link #end()} if there is none. */

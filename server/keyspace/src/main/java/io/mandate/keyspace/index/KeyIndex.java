@@ -2,10 +2,12 @@ package io.mandate.keyspace.index;
 
 import io.mandate.keyspace.api.KeyRange;
 import java.util.Arrays;
-import java.util.Map;
+import java.util.Collections;
+import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,21 +57,50 @@ public final class KeyIndex {
         return heads.remove(version.key(), version);
     }
 
-    /** Calls {@code each} for the keys in {@code keys} as they were at {@code revision}, in key order. */
-    public void scan(KeyRange keys, long revision, Consumer<Version> each) {
+    /** Replaces the newest version of every key, in key order and without a search. Writer only. */
+    public void replaceAll(UnaryOperator<Version> replacement) {
+        heads.replaceAll((key, head) -> replacement.apply(head));
+    }
+
+    /** The number of keys, including deleted ones that have a version. */
+    public int size() {
+        return heads.size();
+    }
+
+    /**
+     * Calls {@code each} for the keys in {@code keys} as they were at {@code revision}, in key order, until it returns
+     * false. Returns whether it never did.
+     */
+    public boolean scan(KeyRange keys, long revision, Predicate<Version> each) {
         if (keys.isSingle()) {
             Version version = live(keys.key().sharedArray(), revision);
-            if (version != null) {
-                each.accept(version);
-            }
-        } else {
-            for (Version head : heads(keys)) {
-                Version version = head.liveAt(revision);
-                if (version != null) {
-                    each.accept(version);
-                }
+            return version == null || each.test(version);
+        }
+        return scan(heads(keys), revision, each);
+    }
+
+    /** As {@link #scan}, from the last key to the first. */
+    public boolean scanBackwards(KeyRange keys, long revision, Predicate<Version> each) {
+        return scan(within(keys).descendingMap().values(), revision, each);
+    }
+
+    private static boolean scan(Iterable<Version> heads, long revision, Predicate<Version> each) {
+        for (Version head : heads) {
+            Version version = head.liveAt(revision);
+            if (version != null && !each.test(version)) {
+                return false;
             }
         }
+        return true;
+    }
+
+    /** The number of keys in {@code keys} at {@code revision}; visits them all. */
+    public long count(KeyRange keys, long revision) {
+        long count = 0;
+        for (Version head : heads(keys)) {
+            count += head.liveAt(revision) == null ? 0 : 1;
+        }
+        return count;
     }
 
     /** The newest version of every key, in key order, at the time when the iteration reaches it. */
@@ -82,13 +113,13 @@ public final class KeyIndex {
         return within(keys).values();
     }
 
-    private Map<byte[], Version> within(KeyRange keys) {
+    private NavigableMap<byte[], Version> within(KeyRange keys) {
         byte[] from = keys.key().sharedArray();
         if (keys.isSingle()) {
             return heads.subMap(from, true, from, true);
         }
         if (keys.isEmpty()) {
-            return Map.of();
+            return Collections.emptyNavigableMap();
         }
         if (!keys.isOpenEnded()) {
             return heads.subMap(from, true, keys.end().sharedArray(), false);

@@ -1,8 +1,9 @@
 package io.mandate.keyspace.index;
 
+import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Lease;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,12 @@ import org.jspecify.annotations.Nullable;
  * keys may be read while the writer changes them.
  */
 public final class LeaseEntry extends LongTable.Entry {
+    /** This object, and its slots in the table. */
+    private static final int BYTES = 40 + 16;
+
+    /** An empty skip list with its counter and its first index nodes. */
+    private static final int KEY_SET_BYTES = 176;
+
     private final long ttlMillis;
     private final long grantIndex;
 
@@ -68,13 +75,28 @@ public final class LeaseEntry extends LongTable.Entry {
         }
     }
 
-    /** A copy of the keys, in order. */
-    public List<byte[]> keys() {
+    /** A view of the keys, in order. */
+    public Collection<Bytes> keys() {
         Object current = keys;
-        if (current == null) {
-            return List.of();
+        if (current instanceof KeySet set) {
+            return new LiveView<>(set, set::size, Bytes::owning);
         }
-        return current instanceof byte[] only ? List.of(only) : new ArrayList<>((KeySet) current);
+        return current instanceof byte[] only ? List.of(Bytes.owning(only)) : List.of();
+    }
+
+    public int keyCount() {
+        Object current = keys;
+        return current instanceof KeySet set ? set.size() : current == null ? 0 : 1;
+    }
+
+    /** Frees the keys of a lease that was removed; a snapshot may still hold the lease itself. Writer only. */
+    public void dropKeys() {
+        keys = null;
+    }
+
+    /** Without the entries of the set, which are counted with their keys. */
+    long heapBytes() {
+        return BYTES + (keys instanceof KeySet ? KEY_SET_BYTES : 0);
     }
 
     private static final class KeySet extends ConcurrentSkipListSet<byte[]> {

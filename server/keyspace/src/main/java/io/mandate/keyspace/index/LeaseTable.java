@@ -1,12 +1,41 @@
 package io.mandate.keyspace.index;
 
+import io.mandate.keyspace.api.Lease;
+import java.util.Collection;
+
 /** The leases with their keys. One writer, any number of readers. */
 public final class LeaseTable extends LongTable<LeaseEntry> {
+    private long heapBytes;
+
+    /** Adds a lease whose id is new. Writer only. */
+    public void start(LeaseEntry lease) {
+        put(lease);
+        heapBytes += lease.heapBytes();
+    }
+
+    /** Removes a lease. Writer only. */
+    public void end(LeaseEntry lease) {
+        remove(lease.id());
+        heapBytes -= lease.heapBytes();
+    }
+
+    /** A view of all leases, in no particular order. */
+    public Collection<Lease> view() {
+        return new LiveView<>(this, this::size, LeaseEntry::toLease);
+    }
+
+    /** The heap of the leases and their sets of keys. Writer only. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
     /** Attaches a key to a lease; no effect if there is no such lease. Writer only. */
     public void attach(long leaseId, byte[] key) {
         LeaseEntry lease = leaseId == 0 ? null : get(leaseId);
         if (lease != null) {
+            heapBytes -= lease.heapBytes();
             lease.attach(key);
+            heapBytes += lease.heapBytes();
         }
     }
 
@@ -14,7 +43,9 @@ public final class LeaseTable extends LongTable<LeaseEntry> {
     public void detach(long leaseId, byte[] key) {
         LeaseEntry lease = leaseId == 0 ? null : get(leaseId);
         if (lease != null) {
+            heapBytes -= lease.heapBytes();
             lease.detach(key);
+            heapBytes += lease.heapBytes();
         }
     }
 }

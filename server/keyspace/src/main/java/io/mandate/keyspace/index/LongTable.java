@@ -1,5 +1,9 @@
 package io.mandate.keyspace.index;
 
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
@@ -14,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * older generation is copied before it is changed. The table takes about 7 bytes an entry in addition to the entries, a
  * {@code ConcurrentHashMap} 55.
  */
-public class LongTable<E extends LongTable.Entry> {
+public class LongTable<E extends LongTable.Entry> implements Iterable<E> {
     private static final int SHARD_BITS = 10;
     private static final int SHARDS = 1 << SHARD_BITS;
     private static final int SLOTS_MIN = 4;
@@ -99,6 +103,11 @@ public class LongTable<E extends LongTable.Entry> {
             used++;
         }
 
+        /** A copy has at most three slots for an entry, so it is not sparse. */
+        boolean isSparse() {
+            return slots.length() > 4 * (live + 1);
+        }
+
         boolean isCrowded() {
             return (used + 1) * 4 > slots.length() * 3;
         }
@@ -168,7 +177,7 @@ public class LongTable<E extends LongTable.Entry> {
         if (shard == null || shard.find(id) < 0) {
             return;
         }
-        if (shard.generation != generation) {
+        if (shard.generation != generation || shard.isSparse()) {
             shard = shard.copy(generation);
         }
         shard.slots.setRelease(shard.find(id), REMOVED);
@@ -177,11 +186,29 @@ public class LongTable<E extends LongTable.Entry> {
         shards.setRelease(index, shard.live == 0 ? null : shard);
     }
 
-    /** Visits the entries in no particular order, with or without concurrent changes. */
-    public void forEach(Consumer<E> each) {
-        for (int i = 0; i < SHARDS; i++) {
-            visit(shards.getAcquire(i), each);
-        }
+    /** The entries in no particular order, with or without concurrent changes. It copies one shard at a time. */
+    @Override
+    public Iterator<E> iterator() {
+        return new Iterator<>() {
+            private final Queue<E> ofShard = new ArrayDeque<>();
+            private int nextShard;
+
+            @Override
+            public boolean hasNext() {
+                while (ofShard.isEmpty() && nextShard < SHARDS) {
+                    LongTable.<E>visit(shards.getAcquire(nextShard++), ofShard::add);
+                }
+                return !ofShard.isEmpty();
+            }
+
+            @Override
+            public E next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return ofShard.remove();
+            }
+        };
     }
 
     /** Captures the entries, in microseconds. Writer only. */

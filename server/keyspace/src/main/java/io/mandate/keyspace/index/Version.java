@@ -20,10 +20,7 @@ import org.jspecify.annotations.Nullable;
  * cut revision, which is published before a cut; hence the release and acquire.
  */
 public class Version {
-    /**
-     * The memory of a version in addition to key and value: object, two array headers, index node, history reference.
-     * See docs/internals/keyspace.md.
-     */
+    /** What the space quota counts for a version beside its key and value. See docs/internals/keyspace.md. */
     public static final int OVERHEAD_BYTES = 100;
 
     private static final VarHandle OLDER;
@@ -46,7 +43,7 @@ public class Version {
 
     private Version(byte[] key, byte @Nullable [] value, long modRevision, @Nullable Version older) {
         this.key = key;
-        this.value = value;
+        this.value = value != null && value.length == 0 ? Bytes.EMPTY.sharedArray() : value;
         this.modRevision = modRevision;
         this.older = older;
     }
@@ -123,13 +120,24 @@ public class Version {
     }
 
     /** As {@link #at}, but null for a tombstone. */
-    final @Nullable Version liveAt(long revision) {
+    public final @Nullable Version liveAt(long revision) {
         Version version = at(revision);
         return version == null || version.isTombstone() ? null : version;
     }
 
     public final long sizeBytes() {
         return (long) OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
+    }
+
+    /** The heap of this object, its value and its reference in history. The versions of a key share the rest. */
+    public final long heapBytes() {
+        int fields = (this instanceof Rewritten ? 2 * Long.BYTES : 0) + (leaseId() == 0 ? 0 : Long.BYTES);
+        return HeapBytes.TOMBSTONE + fields + HeapBytes.array(value().length);
+    }
+
+    /** The heap of the key and its entry in the index. */
+    public final long keyHeapBytes() {
+        return HeapBytes.SKIP_LIST_ENTRY + HeapBytes.array(key.length);
     }
 
     public final KeyValue toKeyValue() {

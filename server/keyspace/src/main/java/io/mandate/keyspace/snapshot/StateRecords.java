@@ -4,7 +4,6 @@ import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.codec.AuthCodec;
-import io.mandate.keyspace.codec.OutcomeCodec;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.codec.Sink;
 import io.mandate.keyspace.dedup.ClientSession;
@@ -102,7 +101,7 @@ final class StateRecords {
             each.number(answer.sessionId);
             each.number(answer.sequence);
             each.number(answer.stamp);
-            OutcomeCodec.write(answer.outcome, each);
+            answer.writeOutcome(each);
             if (answer.owner != 0) {
                 each.number(answer.owner);
             }

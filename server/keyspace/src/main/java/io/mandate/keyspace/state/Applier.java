@@ -1,11 +1,11 @@
 package io.mandate.keyspace.state;
 
 import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.AnswerRules;
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Command;
-import io.mandate.keyspace.api.Event;
-import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
@@ -13,10 +13,13 @@ import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RequestRules;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.keyspace.dedup.ClientSession;
 import io.mandate.keyspace.index.LeaseEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /** Executes commands. Used by the writer only. */
@@ -25,7 +28,12 @@ public final class Applier implements Command.Handler<Applied> {
     private static final long CLOCK_BUMP_MIN = 10_000_000_000L;
 
     private final State state;
+
+    // The following fields describe the request that is being applied.
     private long term;
+    private long firstChange;
+    private Allowance allowance = Allowance.none();
+    private boolean refusesLargeAnswer;
 
     public Applier(State state) {
         this.state = state;
@@ -38,35 +46,85 @@ public final class Applier implements Command.Handler<Applied> {
      * @param index the log index of the entry that has the request
      * @param entryTerm the term of that entry
      */
-    public Applied apply(long index, long entryTerm, Request request) {
+    public Applied apply(long index, long entryTerm, Request request, AnswerRules rules) {
         term = entryTerm;
+        firstChange = state.history.staged();
+        refusesLargeAnswer = rules.isReplicated();
+        if (rules.isReplicated()) {
+            state.sessions.forgetBeyond(rules);
+        }
         // This refusal is not kept as the answer: the request is checked again, and comes back with the same id.
         boolean stale = request.authVersion() != Request.UNCHECKED && request.authVersion() < state.authFence();
-        Applied applied = stale ? refused(Reason.STALE_AUTH) : applyOnce(request);
+        Applied applied = stale ? refused(Reason.STALE_AUTH) : applyOnce(request, rules);
         state.applied(index, entryTerm);
         return applied;
     }
 
-    private Applied applyOnce(Request request) {
+    private Applied applyOnce(Request request, AnswerRules rules) {
+        long bytesMax = answerBytesMax(request, rules);
         Request.RequestId id = request.id();
         if (id == null) {
+            if (rules.isAwaited()) {
+                allowance = Allowance.building(bytesMax);
+                return lostIf(request.command().accept(this), allowance.isExceeded());
+            }
+            allowance = rules.isReplicated() ? Allowance.measuring(bytesMax) : Allowance.none();
             return request.command().accept(this);
         }
         if (state.leases.get(id.sessionId()) == null) {
             return refused(Reason.LEASE_NOT_FOUND);
         }
-        Outcome firstOutcome = state.sessions.firstOutcome(id);
-        if (firstOutcome != null) {
-            return new Applied(firstOutcome, List.of(), List.of());
+        ClientSession.Answer first = state.sessions.firstAnswer(id);
+        if (first != null) {
+            boolean isGiven = first.answerBytes == 0 || (rules.isAwaited() && first.answerBytes <= bytesMax);
+            return isGiven ? new Applied(first.outcome(), List.of(), List.of()) : refused(Reason.ANSWER_LOST);
         }
         if (state.sessions.isForgotten(id)) {
             return refused(Reason.REQUEST_FORGOTTEN);
         }
+        return rules.isReplicated()
+                ? applyAndKeep(request, id, rules, bytesMax)
+                : applyAndKeepUnbounded(request, id, rules);
+    }
+
+    /** With replicated rules, this depends on the log alone. An answer to an id must fit among the kept ones. */
+    private long answerBytesMax(Request request, AnswerRules rules) {
+        if (!rules.isReplicated()) {
+            return rules.bytesMax();
+        }
+        long bytesMax = Math.min(rules.bytesMax(), request.answerBound().bytes());
+        return request.id() == null ? bytesMax : Math.min(bytesMax, state.sessions.bytesMax(rules));
+    }
+
+    private Applied applyAndKeep(Request request, Request.RequestId id, AnswerRules rules, long bytesMax) {
+        allowance = Allowance.building(bytesMax);
         Applied applied = request.command().accept(this);
-        if (state.leases.get(id.sessionId()) != null) {
-            state.sessions.remember(id, applied.outcome());
+        boolean comesBack = allowance.isExceeded() && !request.answerBound().isLast();
+        if (!comesBack) {
+            keep(id, applied.outcome(), rules);
         }
         return applied;
+    }
+
+    /** The kept answers are part of the state, so this replica's own bound must not decide what is kept. */
+    private Applied applyAndKeepUnbounded(Request request, Request.RequestId id, AnswerRules rules) {
+        allowance = Allowance.encoding(state.sessions.bytesMax(rules));
+        Applied applied = lostIf(request.command().accept(this), allowance.isExceeded());
+        keep(id, applied.outcome(), rules);
+        return lostIf(applied, rules.isAwaited() && AnswerSize.of(applied.outcome()) > rules.bytesMax());
+    }
+
+    private void keep(Request.RequestId id, Outcome outcome, AnswerRules rules) {
+        if (state.leases.get(id.sessionId()) != null) {
+            state.sessions.remember(id, outcome, rules);
+        }
+    }
+
+    private Applied lostIf(Applied applied, boolean isTooLarge) {
+        if (!isTooLarge || applied.outcome() instanceof Outcome.Refused) {
+            return applied;
+        }
+        return applied.withOutcome(new Outcome.Refused(state.revision(), Reason.ANSWER_LOST));
     }
 
     @Override
@@ -78,7 +136,7 @@ public final class Applier implements Command.Handler<Applied> {
         if (reason != null) {
             return refused(reason);
         }
-        Draft draft = new Draft(state);
+        Draft draft = new Draft(state, allowance, refusesLargeAnswer);
         return finish(draft, draft.put(put));
     }
 
@@ -88,14 +146,14 @@ public final class Applier implements Command.Handler<Applied> {
         if (reason != null) {
             return refused(reason);
         }
-        Draft draft = new Draft(state);
+        Draft draft = new Draft(state, allowance, refusesLargeAnswer);
         return finish(draft, draft.deleteRange(deleteRange));
     }
 
     /**
      * Decides which branches are taken, then checks all operations (puts before ranges, as etcd does), then executes
-     * them. After these checks only a request that violates {@link RequestRules} can be refused during its execution;
-     * its changes are undone.
+     * them. After these checks only a request whose answer is too large, or that violates {@link RequestRules}, can be
+     * refused during its execution; its changes are undone.
      */
     @Override
     public Applied txn(TxnOperation.Txn txn) {
@@ -112,7 +170,7 @@ public final class Applier implements Command.Handler<Applied> {
         if (reason != null) {
             return refused(reason);
         }
-        Draft draft = new Draft(state);
+        Draft draft = new Draft(state, allowance, refusesLargeAnswer);
         return finish(draft, branches.execute(draft));
     }
 
@@ -143,7 +201,7 @@ public final class Applier implements Command.Handler<Applied> {
         }
         state.grants(state.grants() + 1);
         LeaseEntry lease = new LeaseEntry(grant.leaseId(), grant.ttlMillis(), state.grants());
-        state.leases.put(lease);
+        state.leases.start(lease);
         return new Applied(
                 new Outcome.Granted(state.revision(), lease.id(), lease.ttlMillis()),
                 List.of(),
@@ -160,9 +218,8 @@ public final class Applier implements Command.Handler<Applied> {
         if (lease == null) {
             return refused(Reason.LEASE_NOT_FOUND);
         }
-        List<Event> events = end(lease);
-        return new Applied(
-                new Outcome.Done(state.revision()), events, List.of(new Applied.LeaseEnded(revoke.leaseId())));
+        end(lease);
+        return changed(new Outcome.Done(state.revision()), List.of(new Applied.LeaseEnded(revoke.leaseId())));
     }
 
     @Override
@@ -174,16 +231,15 @@ public final class Applier implements Command.Handler<Applied> {
         if (reason != null) {
             return refused(reason);
         }
-        List<Event> events = new ArrayList<>();
         List<Applied.LeaseChange> ended = new ArrayList<>(expire.expiries().size());
         for (Command.Expiry expiry : expire.expiries()) {
             LeaseEntry lease = state.leases.get(expiry.leaseId());
             if (lease != null && lease.grantIndex() == expiry.grantIndex()) {
-                events.addAll(end(lease));
+                end(lease);
                 ended.add(new Applied.LeaseEnded(expiry.leaseId()));
             }
         }
-        return new Applied(new Outcome.Done(state.revision()), events, ended);
+        return changed(new Outcome.Done(state.revision()), ended);
     }
 
     @Override
@@ -257,26 +313,34 @@ public final class Applier implements Command.Handler<Applied> {
         if (recovery.markCompacted()) {
             state.compactedRevision(state.revision());
         }
-        List<Command.Expiry> dropped = recovery.keepLeases()
-                ? List.of()
-                : state.leases().stream()
-                        .sorted(Comparator.comparingLong(Lease::grantIndex))
-                        .map(lease -> new Command.Expiry(lease.id(), lease.grantIndex()))
-                        .toList();
-        Applied applied = leaseExpire(new Command.LeaseExpire(term, dropped));
+        Applied applied = recovery.keepLeases() ? done() : endAllLeases();
         state.recovery(null);
         return applied;
     }
 
-    /** Ends a lease and deletes its keys, in key order, at one revision. */
-    private List<Event> end(LeaseEntry lease) {
-        state.leases.remove(lease.id());
-        state.sessions.end(lease.id());
-        Draft draft = new Draft(state);
-        for (byte[] key : lease.keys()) {
-            draft.delete(key);
+    /** Ends the leases in the order of their grants, each of which frees more memory than its report takes. */
+    private Applied endAllLeases() {
+        if (state.hasAlarm(Alarm.Kind.CORRUPT)) {
+            return refused(Reason.CORRUPT);
         }
-        return draft.commit();
+        Queue<LeaseEntry> leases =
+                new PriorityQueue<>(state.leases.size() + 1, Comparator.comparingLong(LeaseEntry::grantIndex));
+        state.leases.forEach(leases::add);
+        List<Applied.LeaseChange> ended = new ArrayList<>(leases.size());
+        for (LeaseEntry lease = leases.poll(); lease != null; lease = leases.poll()) {
+            end(lease);
+            ended.add(new Applied.LeaseEnded(lease.id()));
+        }
+        return changed(new Outcome.Done(state.revision()), ended);
+    }
+
+    /** Ends a lease and deletes its keys, in key order, at one revision. */
+    private void end(LeaseEntry lease) {
+        state.leases.end(lease);
+        state.sessions.end(lease.id());
+        Draft draft = new Draft(state, allowance, false);
+        draft.deleteKeysOf(lease);
+        draft.commit();
     }
 
     /** The reason for which an active alarm forbids a command, if any. */
@@ -310,7 +374,13 @@ public final class Applier implements Command.Handler<Applied> {
             draft.undo();
             return new Applied(outcome, List.of(), List.of());
         }
-        return new Applied(outcome, draft.commit(), List.of());
+        draft.commit();
+        return changed(outcome, List.of());
+    }
+
+    /** The result of a request whose changes are committed. */
+    private Applied changed(Outcome outcome, List<Applied.LeaseChange> leaseChanges) {
+        return Changes.report(state, firstChange, outcome, leaseChanges);
     }
 
     private Applied done() {

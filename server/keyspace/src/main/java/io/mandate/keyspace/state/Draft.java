@@ -1,39 +1,73 @@
 package io.mandate.keyspace.state;
 
-import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.keyspace.index.LeaseEntry;
 import io.mandate.keyspace.index.Version;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
- * Collects the changes of the next revision. Its versions are added to the index at once: reads of the same request
- * find them, and other readers skip them, as their revision is not published. {@link #commit} completes the revision,
- * {@link #undo} removes it. A request without a change makes no revision.
+ * Makes the changes of the next revision. Its versions are added to the index and staged in history at once: reads of
+ * the same request find them, and other readers skip them, as their revision is not published. {@link #commit}
+ * completes the revision, {@link #undo} removes it. A request without a change makes no revision.
+ *
+ * <p>A change needs no memory but its version and its place in history.
  */
 final class Draft extends TxnBranches.Executor {
-    private final State state;
-    private final long baseRevision;
-    private final List<Version> changes = new ArrayList<>(1);
+    /**
+     * A delete of more than this share of all keys walks the whole index once, which takes about an eighth as long for
+     * a key as a search does.
+     */
+    private static final int SWEPT_SHARE = 8;
 
-    Draft(State state) {
+    private static final int SWEPT_KEYS_MIN = 64;
+
+    /**
+     * Changes are counted when they are committed, so that nobody sees those that are undone. Beyond so many they are
+     * counted at once: a key that leaves its lease frees the memory that its tombstone takes.
+     */
+    private static final int UNCOUNTED_MAX = 4_096;
+
+    private final State state;
+    private final Allowance allowance;
+    private final boolean refusesLargeAnswer;
+    private final long baseRevision;
+    private final long firstChange;
+
+    /** The position in history up to which the changes are counted in the sizes and in the leases' keys. */
+    private long counted;
+
+    /** @param refusesLargeAnswer whether an operation that exceeds the allowance is refused, or goes on */
+    Draft(State state, Allowance allowance, boolean refusesLargeAnswer) {
         this.state = state;
+        this.allowance = allowance;
+        this.refusesLargeAnswer = refusesLargeAnswer;
         this.baseRevision = state.revision();
+        this.firstChange = state.history.staged();
+        this.counted = firstChange;
     }
 
     /** The revision that operations read, and their outcomes have: the previous one until the first change. */
     @Override
     public long revision() {
-        return changes.isEmpty() ? baseRevision : baseRevision + 1;
+        return state.history.staged() == firstChange ? baseRevision : baseRevision + 1;
     }
 
     @Override
     public Outcome range(TxnOperation.Range range) {
+        Outcome.Ranged ranged = read(range);
+        return isAnswerRefused() ? answerTooLarge() : ranged;
+    }
+
+    private Outcome.Ranged read(TxnOperation.Range range) {
         long revision = revision();
-        return Evaluation.range(state, range, range.revision() > 0 ? range.revision() : revision, revision);
+        return RangeScan.readInCommand(
+                state, range, range.revision() > 0 ? range.revision() : revision, revision, allowance);
     }
 
     @Override
@@ -44,69 +78,120 @@ final class Draft extends TxnBranches.Executor {
         if (current == null && (put.ignoreValue() || put.ignoreLease())) {
             return new Outcome.Refused(baseRevision, Outcome.Refused.Reason.KEY_NOT_FOUND);
         }
+        KeyValue previous = put.previousKeyValue() && current != null && allowance.take(current, false)
+                ? current.toKeyValue()
+                : null;
+        if (isAnswerRefused()) {
+            return answerTooLarge();
+        }
         long revision = baseRevision + 1;
         byte[] value = current != null && put.ignoreValue()
                 ? current.value()
                 : put.value().sharedArray();
         long leaseId = current != null && put.ignoreLease() ? current.leaseId() : put.leaseId();
-        change(Version.put(
+        state.index.push(staged(Version.put(
                 head == null ? key : head.key(),
                 value,
                 revision,
                 current == null ? revision : current.createRevision(),
                 current == null ? 1 : current.version() + 1,
                 leaseId,
-                head));
-        return new Outcome.Written(revision, put.previousKeyValue() && current != null ? current.toKeyValue() : null);
+                head)));
+        return new Outcome.Written(revision, previous);
     }
 
     @Override
     public Outcome deleteRange(TxnOperation.DeleteRange deleteRange) {
-        List<Version> found = new ArrayList<>(1);
-        state.index.scan(deleteRange.keys(), revision(), found::add);
-        for (Version version : found) {
-            delete(version);
-        }
         List<KeyValue> previous = deleteRange.previousKeyValues()
-                ? found.stream().map(Version::toKeyValue).toList()
+                ? read(TxnOperation.Range.latest(deleteRange.keys())).keyValues()
                 : List.of();
-        return new Outcome.Deleted(revision(), found.size(), previous);
-    }
-
-    /** Deletes one key, if it exists. */
-    void delete(byte[] key) {
-        Optional.ofNullable(state.index.live(key, baseRevision + 1)).ifPresent(this::delete);
-    }
-
-    private void delete(Version current) {
-        change(Version.tombstone(current.key(), baseRevision + 1, current));
-    }
-
-    private void change(Version version) {
-        state.index.push(version);
-        changes.add(version);
-    }
-
-    /** Publishes the revision; returns its events, in the order of the changes. */
-    List<Event> commit() {
-        if (changes.isEmpty()) {
-            return List.of();
+        if (isAnswerRefused()) {
+            return answerTooLarge();
         }
-        List<Event> events = new ArrayList<>(changes.size());
-        for (Version version : changes) {
-            state.added(version);
-            state.history.append(version);
-            events.add(version.toEvent(version.previous()));
+        long before = state.history.staged();
+        delete(deleteRange.keys());
+        return new Outcome.Deleted(revision(), state.history.staged() - before, previous);
+    }
+
+    private void delete(KeyRange keys) {
+        long searchesEnd = state.history.staged() + searchesMax();
+        boolean isDone = state.index.scan(keys, baseRevision + 1, current -> {
+            state.index.push(tombstone(current));
+            return state.history.staged() < searchesEnd;
+        });
+        if (!isDone) {
+            sweep(current -> keys.contains(Bytes.owning(current.key())));
         }
+    }
+
+    /** Deletes the keys of a lease that has been removed, in key order. */
+    void deleteKeysOf(LeaseEntry lease) {
+        if (lease.keyCount() > searchesMax()) {
+            lease.dropKeys();
+            sweep(current -> current.leaseId() == lease.id());
+            return;
+        }
+        for (Bytes key : lease.keys()) {
+            Version current = state.index.live(key.sharedArray(), baseRevision);
+            if (current != null) {
+                state.index.push(tombstone(current));
+            }
+        }
+        lease.dropKeys();
+    }
+
+    private int searchesMax() {
+        return Math.max(SWEPT_KEYS_MIN, state.index.size() / SWEPT_SHARE);
+    }
+
+    private void sweep(Predicate<Version> isDeleted) {
+        state.index.replaceAll(head -> !head.isTombstone() && isDeleted.test(head) ? tombstone(head) : head);
+    }
+
+    private Version tombstone(Version current) {
+        return staged(Version.tombstone(current.key(), baseRevision + 1, current));
+    }
+
+    private Version staged(Version version) {
+        state.history.stage(version);
+        if (state.history.staged() - counted > UNCOUNTED_MAX) {
+            count();
+        }
+        return version;
+    }
+
+    private void count() {
+        for (; counted < state.history.staged(); counted++) {
+            state.added(Objects.requireNonNull(state.history.at(counted)));
+        }
+    }
+
+    private boolean isAnswerRefused() {
+        return refusesLargeAnswer && allowance.isExceeded();
+    }
+
+    private Outcome answerTooLarge() {
+        return new Outcome.Refused(baseRevision, Outcome.Refused.Reason.ANSWER_TOO_LARGE);
+    }
+
+    /** Publishes the revision, if there are changes. */
+    void commit() {
+        if (state.history.staged() == firstChange) {
+            return;
+        }
+        count();
+        state.history.commit();
         state.publish(baseRevision + 1);
-        return events;
     }
 
     /** Removes the changes. */
     void undo() {
-        for (int i = changes.size() - 1; i >= 0; i--) {
-            state.index.pop(changes.get(i));
+        while (state.history.staged() > firstChange) {
+            Version version = state.history.unstage();
+            state.index.pop(version);
+            if (state.history.staged() < counted) {
+                state.withdrawn(version);
+            }
         }
-        changes.clear();
     }
 }

@@ -3,18 +3,20 @@ package io.mandate.keyspace.state;
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.dedup.ClientSessions;
+import io.mandate.keyspace.index.HeapBytes;
 import io.mandate.keyspace.index.History;
 import io.mandate.keyspace.index.KeyIndex;
 import io.mandate.keyspace.index.LeaseEntry;
 import io.mandate.keyspace.index.LeaseTable;
 import io.mandate.keyspace.index.Pins;
 import io.mandate.keyspace.index.Version;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +27,13 @@ import org.jspecify.annotations.Nullable;
  * revision are complete.
  */
 public final class State {
+    /** An alarm, and its place in the copies that a change of the list makes. */
+    private static final int ALARM_HEAP_BYTES = 64;
+
     final KeyIndex index = new KeyIndex();
     final History history = new History();
     final LeaseTable leases = new LeaseTable();
+    final RangeCounts counts = new RangeCounts(this);
     final ClientSessions sessions;
     private final Pins pins = new Pins();
     private volatile long revision = 1;
@@ -43,7 +49,10 @@ public final class State {
     private volatile AuthState auth = AuthState.INITIAL;
     private volatile long authFence;
     private volatile @Nullable Recovery recovery;
+    private volatile long heapBytes;
     private long grants;
+    private long keysHeapBytes;
+    private long authHeapBytes;
 
     /** The state of a new store. */
     public State(KeyspaceLimits limits) {
@@ -77,6 +86,15 @@ public final class State {
 
     public long sizeInUseBytes() {
         return sizeInUseBytes;
+    }
+
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** The size of the answers that are kept for retries. Writer only. */
+    public long keptAnswerBytes() {
+        return sessions.bytes();
     }
 
     public long appliedIndex() {
@@ -119,24 +137,25 @@ public final class State {
         return leases.size();
     }
 
-    /** All leases, in no particular order. */
-    public List<Lease> leases() {
-        List<Lease> all = new ArrayList<>(leases.size());
-        leases.forEach(entry -> all.add(entry.toLease()));
-        return all;
+    /** A view of all leases, in no particular order. */
+    public Collection<Lease> leases() {
+        return leases.view();
     }
 
-    /** The keys attached to a lease, in key order; empty if there is no such lease. */
-    public List<Bytes> keysOf(long leaseId) {
+    /** A view of the keys attached to a lease, in key order; empty if there is no such lease. */
+    public Collection<Bytes> keysOf(long leaseId) {
         LeaseEntry lease = leases.get(leaseId);
-        return lease == null
-                ? List.of()
-                : lease.keys().stream().map(Bytes::owning).toList();
+        return lease == null ? List.of() : lease.keys();
     }
 
     /** The newest version of every key, in key order, at the time when the iteration reaches it. */
     public Iterable<Version> newestVersions() {
         return index.heads();
+    }
+
+    /** As {@link #newestVersions()}, in a range of keys. */
+    public Iterable<Version> newestVersions(KeyRange keys) {
+        return index.heads(keys);
     }
 
     /** The position of the first change in history whose revision is {@code fromRevision} or later. */
@@ -189,12 +208,28 @@ public final class State {
         return pins.lowest();
     }
 
-    void sizes(long newSizeBytes, long newSizeInUseBytes) {
+    private void sizes(long newSizeBytes, long newSizeInUseBytes) {
         sizeBytes = newSizeBytes;
         sizeInUseBytes = newSizeInUseBytes;
     }
 
+    /** Updates the sizes for a version that the trimmer has removed, perhaps as the last of its key. */
+    void removed(Version version, boolean withKey) {
+        sizes(sizeBytes - version.sizeBytes(), sizeInUseBytes);
+        keysHeapBytes -= version.heapBytes() + (withKey ? version.keyHeapBytes() : 0);
+        publishHeapBytes();
+    }
+
+    private void publishHeapBytes() {
+        heapBytes = keysHeapBytes
+                + leases.heapBytes()
+                + sessions.heapBytes()
+                + authHeapBytes
+                + (long) ALARM_HEAP_BYTES * alarms.size();
+    }
+
     void applied(long index, long term) {
+        publishHeapBytes();
         appliedTerm = term;
         appliedIndex = index;
     }
@@ -205,6 +240,7 @@ public final class State {
 
     void auth(AuthState newAuth) {
         auth = newAuth;
+        authHeapBytes = AuthSize.heapBytes(newAuth);
     }
 
     void authFence(long newFence) {
@@ -230,15 +266,38 @@ public final class State {
 
     /** Updates the sizes and the leases' keys for a version that was just added to the index. */
     void added(Version version) {
+        count(version, 1);
+        moveKey(version.key(), leaseBefore(version), version.leaseId());
+    }
+
+    /** Reverses {@link #added} for the newest version. */
+    void withdrawn(Version version) {
+        count(version, -1);
+        moveKey(version.key(), version.leaseId(), leaseBefore(version));
+    }
+
+    private void count(Version version, int sign) {
         Version older = version.older();
         Version replaced = older == null || older.isTombstone() ? null : older;
         long inUseBytes =
                 (version.isTombstone() ? 0 : version.sizeBytes()) - (replaced == null ? 0 : replaced.sizeBytes());
-        sizes(sizeBytes + version.sizeBytes(), sizeInUseBytes + inUseBytes);
-        long leaseBefore = replaced == null ? 0 : replaced.leaseId();
-        if (leaseBefore != version.leaseId()) {
-            leases.detach(leaseBefore, version.key());
-            leases.attach(version.leaseId(), version.key());
+        sizes(sizeBytes + sign * version.sizeBytes(), sizeInUseBytes + sign * inUseBytes);
+        // A key that exists has its tombstone counted in advance, so that no delete needs more than is counted. Until
+        // then, its entry among the keys of a lease takes those bytes.
+        long created = (version.isTombstone() ? 0 : 1) - (replaced == null ? 0 : 1);
+        long keyBytes = older == null ? version.keyHeapBytes() : 0;
+        keysHeapBytes += sign * (version.heapBytes() + keyBytes + created * HeapBytes.TOMBSTONE);
+    }
+
+    private static long leaseBefore(Version version) {
+        Version older = version.older();
+        return older == null ? 0 : older.leaseId();
+    }
+
+    private void moveKey(byte[] key, long fromLease, long toLease) {
+        if (fromLease != toLease) {
+            leases.detach(fromLease, key);
+            leases.attach(toLease, key);
         }
     }
 

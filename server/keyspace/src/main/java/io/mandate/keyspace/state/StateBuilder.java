@@ -42,7 +42,7 @@ public final class StateBuilder {
     }
 
     public void addLease(long leaseId, long ttlMillis, long grantIndex) {
-        state.leases.put(new LeaseEntry(leaseId, ttlMillis, grantIndex));
+        state.leases.start(new LeaseEntry(leaseId, ttlMillis, grantIndex));
     }
 
     /** Adds a client session, before its answers. */
@@ -69,12 +69,13 @@ public final class StateBuilder {
         state.index.push(version);
         state.added(version);
         if (inHistory) {
-            state.history.append(version);
+            state.history.stage(version);
         }
     }
 
     /** Returns the state; the builder must not be used afterwards. */
     public State build(StateHeader header) {
+        state.history.commit();
         state.members(members);
         state.alarms(alarms);
         answers.sort(Comparator.comparingLong(answer -> answer.stamp));

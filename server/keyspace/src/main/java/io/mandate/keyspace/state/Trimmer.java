@@ -57,17 +57,15 @@ public final class Trimmer {
 
     private void cut(Version version, long goal) {
         Version older = version.older();
-        long freed = 0;
         if (older != null) {
-            freed += older.sizeBytes();
             state.index.cutOlder(version);
+            state.removed(older, false);
         }
         if (version.modRevision() < goal) {
             if (version.isTombstone() && state.index.forget(version)) {
-                freed += version.sizeBytes();
+                state.removed(version, true);
             }
             state.history.dropFirst();
         }
-        state.sizes(state.sizeBytes() - freed, state.sizeInUseBytes());
     }
 }

@@ -14,6 +14,7 @@ import io.mandate.server.etcd.auth.AuditInterceptor;
 import io.mandate.server.etcd.auth.AuthService;
 import io.mandate.server.etcd.auth.Logins;
 import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.AnswerRoom;
 import io.mandate.server.etcd.call.ElectionWait;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.Headers;
@@ -32,6 +33,9 @@ import io.mandate.server.etcd.recipes.LockService;
 import io.mandate.server.etcd.watch.WatchService;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.WorkerPools;
+import io.mandate.server.memory.AnswerLimits;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.meter.OperationCount;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.raft.MembershipService;
@@ -68,6 +72,7 @@ public final class EtcdApi implements AutoCloseable {
 
     private final long groupQuotaBytes;
     private final int messageBytesMax;
+    private final AnswerRoom answers;
     private final ThreadPoolExecutor largeReads =
             WorkerPools.bounded("large-reads", LARGE_READ_THREADS, LARGE_READS_WAITING_MAX);
     private final ThreadPoolExecutor hashing =
@@ -108,6 +113,12 @@ public final class EtcdApi implements AutoCloseable {
         this.messageBytesMax = raft.requestBytesMax() + MESSAGE_BYTES_SLACK;
         this.replicas = groups.stream().map(Group::replica).toList();
         Replica groupZero = replicas.get(0);
+        MemoryBudget memory = groupZero.memory();
+        this.answers = new AnswerRoom(
+                AnswerLimits.of(memory, groups.size(), raft.requestBytesMax()),
+                memory.allowance(Share.UNSENT),
+                scheduler,
+                raft.requestTimeoutMillis());
         Tokens tokens = tokens(auth, groupZero);
         this.access = new AccessControl(groupZero, tokens, auth.certificateUsers(), signatures, scheduler);
         this.logins = new Logins(groupZero, tokens, new Passwords(auth.bcryptCost()), hashing, refusals);
@@ -160,7 +171,7 @@ public final class EtcdApi implements AutoCloseable {
         Replica replica = group.replica;
         WatchHub hub = group.hub;
         Headers headers = new Headers(replica);
-        Writes writes = new Writes(replica, groupQuotaBytes);
+        Writes writes = writesTo(replica);
         return Stream.<BindableService>of(
                         new KvService(
                                 replica,
@@ -168,22 +179,27 @@ public final class EtcdApi implements AutoCloseable {
                                 headers,
                                 new RequestTranslation(new RequestRules(options.transactionOperationsMax())),
                                 writes,
+                                answers,
                                 largeReads,
                                 new PhysicalCompaction(replica, scheduler),
                                 reads.get(number)),
                         new WatchService(hub, replica, access, headers, requireLeaderStreams, messageBytesMax),
                         new LeaseService(
-                                replica, group.keeper, access, headers, writes, requireLeaderStreams, largeReads),
+                                replica, group.keeper, access, headers, writes, requireLeaderStreams, answers, largeReads),
                         new ClusterService(replicas.get(0), members, access, headers),
                         new MaintenanceService(replica, replicas, members, access, headers, largeReads),
                         new AuthService(
-                                replicas, new Writes(replicas.get(0), groupQuotaBytes), access, logins, headers),
+                                replicas, writesTo(replicas.get(0)), access, logins, headers),
                         new ElectionService(replica, hub, access, headers, writes, requireLeaderStreams),
                         new LockService(replica, hub, access, headers, writes, requireLeaderStreams),
                         consoles.service(replica, group.keeper),
                         new HealthStatusManager().getHealthService())
                 .map(service -> ServerInterceptors.intercept(service, innermostFirst))
                 .toList();
+    }
+
+    private Writes writesTo(Replica replica) {
+        return new Writes(replica, groupQuotaBytes, replicas.size(), answers.limits());
     }
 
     /** The services, each of which dispatches calls to the groups. */

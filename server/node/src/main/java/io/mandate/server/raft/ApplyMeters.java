@@ -54,6 +54,9 @@ public final class ApplyMeters {
         if (!isRepeated(applied)) {
             operations.add(applied.outcome());
         }
+        if (applied.omitted() != null) {
+            putBytes.add(applied.omitted().putBytes());
+        }
         for (Event event : applied.events()) {
             KeyValue keyValue = event.keyValue();
             if (event.type() == Event.Type.PUT) {
@@ -73,7 +76,7 @@ public final class ApplyMeters {
 
     /** Whether this is the kept response to a repeated request, whose writes were counted at its first application. */
     private static boolean isRepeated(Applied applied) {
-        return applied.events().isEmpty() && wrote(applied.outcome());
+        return applied.events().isEmpty() && applied.omitted() == null && wrote(applied.outcome());
     }
 
     private static boolean wrote(Outcome outcome) {

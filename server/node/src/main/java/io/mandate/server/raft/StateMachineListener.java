@@ -9,7 +9,11 @@ import java.util.List;
  */
 public interface StateMachineListener {
 
-    /** A batch was applied; its revisions are visible to readers. */
+    /**
+     * Requests were applied, perhaps only a part of an entry; their revisions are visible to readers. The outcome of a
+     * request that asks for key-values is only its revision, and the events of a large change are
+     * {@linkplain Applied#omitted omitted}.
+     */
     default void applied(long term, List<Applied> batch) {}
 
     /** The keyspace was replaced by a leader's snapshot: state derived from earlier events must be derived again. */

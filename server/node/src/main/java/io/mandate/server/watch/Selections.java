@@ -1,5 +1,6 @@
 package io.mandate.server.watch;
 
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Event;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ final class Selections {
 
     private final List<Event> events;
     private final @Nullable List<Event>[] byOptions = newArray();
+    private final long[] bytesByOptions = new long[OPTIONS_COUNT];
 
     Selections(List<Event> events) {
         this.events = events;
@@ -23,13 +25,25 @@ final class Selections {
 
     /** The events that {@code spec} selects, without the previous key-value unless it was requested. */
     List<Event> of(WatchSpec spec) {
-        int options = (spec.puts() ? 1 : 0) + (spec.deletes() ? 2 : 0) + (spec.previousKeyValues() ? 4 : 0);
+        int options = optionsOf(spec);
         List<Event> selected = byOptions[options];
         if (selected == null) {
             selected = select(spec);
             byOptions[options] = selected;
+            for (Event event : selected) {
+                bytesByOptions[options] += AnswerSize.of(event);
+            }
         }
         return selected;
+    }
+
+    /** The size of the events that {@link #of} has returned for {@code spec}. */
+    long bytesOf(WatchSpec spec) {
+        return bytesByOptions[optionsOf(spec)];
+    }
+
+    private static int optionsOf(WatchSpec spec) {
+        return (spec.puts() ? 1 : 0) + (spec.deletes() ? 2 : 0) + (spec.previousKeyValues() ? 4 : 0);
     }
 
     private List<Event> select(WatchSpec spec) {

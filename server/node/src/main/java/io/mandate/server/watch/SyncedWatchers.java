@@ -16,12 +16,14 @@ final class SyncedWatchers {
     }
 
     private final RangeIndex<WatchGroup> groups = new RangeIndex<>();
+    private final long messageBytesMax;
     private final SyncedListener listener;
     private final List<WatchGroup> matchedGroups = new ArrayList<>();
     private long revision;
     private long currentRevision;
 
-    SyncedWatchers(long revision, SyncedListener listener) {
+    SyncedWatchers(long revision, long messageBytesMax, SyncedListener listener) {
+        this.messageBytesMax = messageBytesMax;
         this.revision = revision;
         this.listener = listener;
     }
@@ -94,7 +96,8 @@ final class SyncedWatchers {
             if (watcher.nextRevision > currentRevision || events.isEmpty()) {
                 continue;
             }
-            if (watcher.stream.isReady()) {
+            // History has the last word on events that are too large.
+            if (watcher.stream.isReady() && selections.bytesOf(watcher.spec) <= messageBytesMax) {
                 watcher.nextRevision = currentRevision + 1;
                 watcher.stream.send(sink -> sink.events(watcher.id, currentRevision, events));
                 listener.sent(watcher);

@@ -1,8 +1,10 @@
 package io.mandate.server.watch;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.HistoryPage;
+import io.mandate.keyspace.api.HistoryQuery;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +19,7 @@ final class UnsyncedWatchers {
     /** Events that one run reads: some milliseconds, by which a synced watcher may be delayed. */
     private static final int EVENTS_PER_RUN_MAX = 4_000;
 
-    /** The size of the keys and values at which a message is sent; it ends with a whole revision, however large. */
+    /** The size at which a message is sent; it ends with a whole revision. */
     private static final long MESSAGE_BYTES_AIM = 1 << 20;
 
     /** Notified of a watcher's transitions. */
@@ -29,15 +31,20 @@ final class UnsyncedWatchers {
 
         /** The next revision that the watcher would read was compacted. */
         void compacted(Watcher watcher, long compactedRevision);
+
+        /** The watcher's events of its next revision do not fit into a message. */
+        void tooLarge(Watcher watcher, long revision);
     }
 
     private final Supplier<Keyspace> keyspace;
+    private final long pageBytesMax;
     private final UnsyncedListener listener;
 
     /** The streams with unsynced watchers whose client can receive messages. */
     private final Set<HubStream> readyStreams = new LinkedHashSet<>();
 
-    UnsyncedWatchers(Supplier<Keyspace> keyspace, UnsyncedListener listener) {
+    UnsyncedWatchers(Supplier<Keyspace> keyspace, long pageBytesMax, UnsyncedListener listener) {
+        this.pageBytesMax = pageBytesMax;
         this.keyspace = keyspace;
         this.listener = listener;
     }
@@ -88,7 +95,14 @@ final class UnsyncedWatchers {
     }
 
     private void readPage(Watcher watcher, long syncedRevision) {
-        HistoryPage page = keyspace.get().history(watcher.nextRevision, watcher.spec.keys(), watcher.pageEvents);
+        WatchSpec spec = watcher.spec;
+        HistoryQuery query =
+                new HistoryQuery(spec.keys(), spec.puts(), spec.deletes(), spec.previousKeyValues(), pageBytesMax);
+        HistoryPage page = keyspace.get().history(watcher.nextRevision, query, watcher.pageEvents);
+        if (page instanceof HistoryPage.TooLarge tooLarge) {
+            listener.tooLarge(watcher, tooLarge.revision());
+            return;
+        }
         if (page instanceof HistoryPage.Compacted compacted) {
             listener.compacted(watcher, compacted.compactedRevision());
             return;
@@ -108,7 +122,7 @@ final class UnsyncedWatchers {
 
     /** Sends a page in messages of bounded size, whole revisions each; returns whether the whole page was sent. */
     private boolean sendWhileReady(Watcher watcher, HistoryPage.Events page) {
-        List<Event> wanted = new Selections(page.events()).of(watcher.spec);
+        List<Event> wanted = page.events();
         int start = 0;
         long bytes = 0;
         for (int i = 0; i < wanted.size(); i++) {
@@ -123,7 +137,7 @@ final class UnsyncedWatchers {
                     return false;
                 }
             }
-            bytes += WatchHub.bytesOf(wanted.get(i));
+            bytes += AnswerSize.of(wanted.get(i));
         }
         if (start < wanted.size()) {
             send(watcher, page.storeRevision(), wanted.subList(start, wanted.size()));

@@ -1,11 +1,13 @@
 package io.mandate.server.watch;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.loop.WorkerLoop;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.StateMachineListener;
 import java.util.List;
 import java.util.Queue;
@@ -36,6 +38,8 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>synced</td><td>the hub's queue is full, or a snapshot replaced the data</td><td>unsynced</td></tr>
  *   <tr><td>unsynced</td><td>has caught up with the synced watchers</td><td>synced</td></tr>
  *   <tr><td>unsynced</td><td>its next revision was compacted</td><td>none, sink notified</td></tr>
+ *   <tr><td>synced</td><td>a change is too large for events, or its events for a message</td><td>unsynced</td></tr>
+ *   <tr><td>unsynced</td><td>its next events are too large for a message</td><td>none, sink notified</td></tr>
  * </table>
  *
  * <p>A watcher that becomes synced may have read further than the synced watchers have received; queued events that it
@@ -49,6 +53,7 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
 
     private final Supplier<Keyspace> keyspace;
     private final WatchLimits limits;
+    private final long messageBytesMax;
     private final LongSupplier nanoTime;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger watcherCount = new AtomicInteger();
@@ -76,12 +81,18 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
 
     /** As {@link #WatchHub(Supplier, WatchLimits)}, with another monotonic clock than the system's. */
     public WatchHub(Supplier<Keyspace> keyspace, WatchLimits limits, LongSupplier nanoTime) {
+        this(keyspace, limits, MemoryBudget.ofThisJvm().answerBytesMax(), nanoTime);
+    }
+
+    /** As above, with a bound of its own for the {@linkplain AnswerSize size} of a watcher's events of one revision. */
+    public WatchHub(Supplier<Keyspace> keyspace, WatchLimits limits, long messageBytesMax, LongSupplier nanoTime) {
+        this.messageBytesMax = messageBytesMax;
         this.keyspace = keyspace;
         this.limits = limits;
         this.nanoTime = nanoTime;
         this.nowNanos = nanoTime.getAsLong();
-        this.synced = new SyncedWatchers(keyspace.get().revision(), new OnSynced());
-        this.unsynced = new UnsyncedWatchers(keyspace, new OnUnsynced());
+        this.synced = new SyncedWatchers(keyspace.get().revision(), messageBytesMax, new OnSynced());
+        this.unsynced = new UnsyncedWatchers(keyspace, messageBytesMax, new OnUnsynced());
         this.progress = new ProgressSchedule(limits.progressInterval().toNanos());
     }
 
@@ -112,6 +123,12 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
         public void compacted(Watcher watcher, long compactedRevision) {
             remove(watcher);
             watcher.stream.send(sink -> sink.compacted(watcher.id, compactedRevision));
+        }
+
+        @Override
+        public void tooLarge(Watcher watcher, long revision) {
+            remove(watcher);
+            watcher.stream.send(sink -> sink.tooLarge(watcher.id, revision, messageBytesMax));
         }
     }
 
@@ -157,6 +174,10 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
         int events = 0;
         long bytes = 0;
         for (Applied applied : batch) {
+            if (applied.omitted() != null) {
+                unsyncAll();
+                return;
+            }
             for (Event event : applied.events()) {
                 events++;
                 bytes += bytesOf(event);

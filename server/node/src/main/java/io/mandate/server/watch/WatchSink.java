@@ -34,4 +34,12 @@ public interface WatchSink {
 
     /** The watcher was removed: its next revision was compacted. */
     void compacted(long watchId, long compactedRevision);
+
+    /**
+     * The watcher was removed: its events of one revision are above the bound. As after a compaction, its client must
+     * read the keys again.
+     */
+    default void tooLarge(long watchId, long revision, long bytesMax) {
+        compacted(watchId, revision + 1);
+    }
 }

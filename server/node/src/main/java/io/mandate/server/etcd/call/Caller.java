@@ -172,6 +172,11 @@ public final class Caller {
         return !auth.isEnabled() || refusal(auth, requirement).isOk();
     }
 
+    /** Runs a task when the call has ended, with its answer sent or not; at once if it has. */
+    void onEnd(Runnable task) {
+        call.addListener(ended -> task.run(), Runnable::run);
+    }
+
     /** Runs a task after each change of users or roles, until the call ends. Must be called in the call's context. */
     public void onChange(Runnable task) {
         access.onChange(task);

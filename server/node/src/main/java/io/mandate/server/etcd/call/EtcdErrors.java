@@ -3,6 +3,7 @@ package io.mandate.server.etcd.call;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.RequestRules;
@@ -54,6 +55,8 @@ public final class EtcdErrors {
 
     /** etcd's code on the wire is UNKNOWN; clients match on the text. */
     public static final Status TOO_MANY_REQUESTS = Status.UNKNOWN.withDescription("etcdserver: too many requests");
+
+    private static final String OR_MORE_HEAP = ", or give the nodes a larger heap (-Xmx in MANDATE_JAVA_OPTS)";
 
     private EtcdErrors() {}
 
@@ -108,7 +111,42 @@ public final class EtcdErrors {
                 Status.FAILED_PRECONDITION.withDescription("mandate: the limits are " + AuthState.NAME_CHARS_MAX
                         + " characters in a name, " + AuthState.NAMES_MAX + " users or roles, and "
                         + AuthState.GRANTS_MAX + " grants to each: shorten the name, or remove some");
+            case ANSWER_TOO_LARGE ->
+                Status.RESOURCE_EXHAUSTED.withDescription(
+                        "mandate: the answer is too large for the leader's memory, so the request was not applied");
+            case ANSWER_LOST ->
+                Status.UNKNOWN.withDescription("mandate: the request was applied, but its answer is too large for"
+                        + " this node's memory or the leader's: read the keys in pages");
         };
+    }
+
+    public static Status readTooLarge(long bytesMax) {
+        return tooLarge(bytesMax, ": read in pages (limit), ask for keys_only or count_only");
+    }
+
+    public static Status writeTooLarge(long bytesMax) {
+        return tooLarge(
+                bytesMax,
+                ", or than the leader's bound, so the request was not applied: leave out prev_kv, give ranges a limit,"
+                        + " split the request");
+    }
+
+    public static Status listTooLarge(long entries, String what, long bytesMax) {
+        return Status.RESOURCE_EXHAUSTED.withDescription("mandate: the list of " + entries + " " + what
+                + " would take more than " + bytesMax + " bytes: use fewer of them" + OR_MORE_HEAP);
+    }
+
+    /** The reason for the end of a watch. */
+    public static Status eventsTooLarge(long revision, long bytesMax) {
+        return tooLarge(
+                bytesMax,
+                " for the events of revision " + revision + ": read the keys again and watch from there, watch fewer"
+                        + " keys or without prev_kv");
+    }
+
+    private static Status tooLarge(long bytesMax, String remedy) {
+        return Status.RESOURCE_EXHAUSTED.withDescription("mandate: the answer would be larger than " + bytesMax
+                + " bytes (keys, values, and " + AnswerSize.KEY_VALUE_BYTES + " bytes for each)" + remedy + OR_MORE_HEAP);
     }
 
     public static Status of(ReplicationException.Kind kind) {

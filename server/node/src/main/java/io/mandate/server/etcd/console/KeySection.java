@@ -7,6 +7,7 @@ import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.HistoryPage;
+import io.mandate.keyspace.api.HistoryQuery;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
@@ -60,15 +61,15 @@ final class KeySection implements Section {
 
     private void addEvents(KeyRange keys, View.Builder view) {
         Keyspace keyspace = replica.keyspace();
-        if (nextRevision != 0
-                && keyspace.history(nextRevision, keys, EXAMINED_MAX) instanceof HistoryPage.Events page) {
+        HistoryQuery query = new HistoryQuery(keys, true, true, false, replica.memory().answerBytesMax());
+        if (nextRevision != 0 && keyspace.history(nextRevision, query, EXAMINED_MAX) instanceof HistoryPage.Events page) {
             nextRevision = page.nextRevision();
             page.events().stream()
                     .skip(Math.max(0, page.events().size() - ROWS_MAX))
                     .forEach(event ->
                             view.addEvents(row(event.keyValue()).setDeleted(event.type() == Event.Type.DELETE)));
         } else {
-            view.setNotice(nextRevision == 0 ? "" : "Changes were compacted before they could be shown.");
+            view.setNotice(nextRevision == 0 ? "" : "Changes were compacted before they could be shown, or were too many.");
             nextRevision = keyspace.revision() + 1;
         }
     }

@@ -10,8 +10,11 @@ import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.raft.Replica;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -22,27 +25,32 @@ record LeaseSection(Replica replica, LeaseKeeper keeper) implements Section {
 
     @Override
     public CompletableFuture<View.Builder> view(ViewRequest request, Caller caller) {
-        List<Lease> visible = replica.keyspace().leases().stream()
-                .filter(lease ->
-                        Long.toHexString(lease.id()).startsWith(request.getKey()) && caller.meets(toSee(lease)))
-                .toList();
-        return Section.all(visible.stream()
-                        .sorted(Comparator.comparingLong(Lease::grantIndex))
-                        .limit(ROWS_MAX)
-                        .map(lease -> withTime(lease, row(lease, caller))))
-                .thenApply(View.newBuilder().setTotal(visible.size())::addAllLeases);
+        Comparator<Lease> byGrant = Comparator.comparingLong(Lease::grantIndex);
+        Queue<Lease> oldest = new PriorityQueue<>(byGrant.reversed());
+        int visible = 0;
+        for (Lease lease : replica.keyspace().leases()) {
+            if (Long.toHexString(lease.id()).startsWith(request.getKey()) && caller.meets(toSee(lease))) {
+                visible++;
+                oldest.add(lease);
+                if (oldest.size() > ROWS_MAX) {
+                    oldest.remove();
+                }
+            }
+        }
+        return Section.all(oldest.stream().sorted(byGrant).map(lease -> withTime(lease, row(lease, caller))))
+                .thenApply(View.newBuilder().setTotal(visible)::addAllLeases);
     }
 
     /** The id of a lease without keys would let any user take it. */
     private static Requirement toSee(Lease lease) {
         return new Requirement(Requirement.Kind.KEYS, (grants, keyspace) -> {
-            List<Bytes> keys = keyspace.keysOf(lease.id());
+            Collection<Bytes> keys = keyspace.keysOf(lease.id());
             return !keys.isEmpty() && keys.stream().map(KeyRange::single).allMatch(grants::mayRead);
         });
     }
 
     private LeaseRow.Builder row(Lease lease, Caller caller) {
-        List<Bytes> keys = replica.keyspace().keysOf(lease.id());
+        Collection<Bytes> keys = replica.keyspace().keysOf(lease.id());
         return LeaseRow.newBuilder()
                 .setKeys(keys.size())
                 .setFirstKey(keys.stream()

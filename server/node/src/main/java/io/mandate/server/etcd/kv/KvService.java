@@ -18,6 +18,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.AnswerRoom;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
@@ -31,6 +32,7 @@ import io.mandate.server.raft.ReplicationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -38,14 +40,11 @@ import java.util.function.Supplier;
  * writes are proposed. Neither is done for a caller that has left by then.
  */
 public final class KvService extends KVGrpc.KVImplBase {
-    /** The most key-values in the response to a write that are translated on the applying thread. */
-    private static final int INLINE_RESPONSE_KEY_VALUES_MAX = 16;
-
     private final Replica replica;
     private final AccessControl access;
     private final Headers headers;
     private final RequestTranslation translation;
-    private final Writes writes;
+    private final BoundedAnswers answers;
     private final Executor largeReads;
     private final PhysicalCompaction physicalCompaction;
     private final OperationCount reads;
@@ -62,6 +61,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             Headers headers,
             RequestTranslation translation,
             Writes writes,
+            AnswerRoom room,
             Executor largeReads,
             PhysicalCompaction physicalCompaction,
             OperationCount reads) {
@@ -69,7 +69,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         this.access = access;
         this.headers = headers;
         this.translation = translation;
-        this.writes = writes;
+        this.answers = new BoundedAnswers(room, writes, largeReads);
         this.largeReads = largeReads;
         this.physicalCompaction = physicalCompaction;
         this.reads = reads;
@@ -80,7 +80,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         CompletableFuture<Outcome> result = toFailedFuture(() -> {
             TxnOperation.Range range = translation.range(request);
             return read(
-                    request.getSerializable(), range, () -> replica.keyspace().range(range));
+                    request.getSerializable(), range, bound -> replica.keyspace().range(range, bound));
         });
         UnaryResponses.send(result, responses, outcome -> {
             Outcome.Ranged ranged = UnaryResponses.expect(outcome, Outcome.Ranged.class);
@@ -119,7 +119,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                     ? read(
                             isSerializable(request),
                             txn,
-                            () -> replica.keyspace().read(txn))
+                            bound -> replica.keyspace().read(txn, bound))
                     : write(txn);
         });
         UnaryResponses.send(result, responses, outcome -> {
@@ -167,53 +167,33 @@ public final class KvService extends KVGrpc.KVImplBase {
         }
     }
 
-    private CompletableFuture<Outcome> read(boolean serializable, TxnOperation operation, Supplier<Outcome> read) {
+    private CompletableFuture<Outcome> read(boolean serializable, TxnOperation operation, LongFunction<Outcome> read) {
         Caller caller = access.caller(replica);
         return caller.read(Requirement.of(operation), () -> readLocally(caller, serializable, operation, read));
     }
 
     private CompletableFuture<Outcome> readLocally(
-            Caller caller, boolean serializable, TxnOperation operation, Supplier<Outcome> read) {
+            Caller caller, boolean serializable, TxnOperation operation, LongFunction<Outcome> read) {
         Executor executor = replica.keyspace().isSmall(operation) ? Runnable::run : largeReads;
         CompletableFuture<Void> ready = serializable ? CompletableFuture.completedFuture(null) : replica.readBarrier();
-        return ready.thenApplyAsync(
-                caughtUp -> {
-                    if (caller.hasLeft()) {
-                        throw new ReplicationException(ReplicationException.Kind.TIMED_OUT, "the caller has left");
-                    }
-                    if (replica.hasFailed()) {
-                        throw ReplicationException.stopping();
-                    }
-                    Outcome outcome = read.get();
+        LongFunction<Outcome> checkedRead = bound -> {
+            if (caller.hasLeft()) {
+                throw new ReplicationException(ReplicationException.Kind.TIMED_OUT, "the caller has left");
+            }
+            if (replica.hasFailed()) {
+                throw ReplicationException.stopping();
+            }
+            return read.apply(bound);
+        };
+        return ready.thenComposeAsync(caughtUp -> answers.read(caller, checkedRead), executor)
+                .thenApply(outcome -> {
                     reads.add(outcome);
                     return outcome;
-                },
-                executor);
+                });
     }
 
-    /** Submits a command with the call's request id. A large response is translated off the node's loop. */
+    /** Submits a command with the call's request id. */
     private CompletableFuture<Outcome> write(Command command) {
-        return writes.submit(access.caller(replica), new Request(command, RequestMetadata.requestId()))
-                .thenCompose(outcome -> keyValues(outcome) <= INLINE_RESPONSE_KEY_VALUES_MAX
-                        ? CompletableFuture.completedFuture(outcome)
-                        : CompletableFuture.supplyAsync(() -> outcome, largeReads));
-    }
-
-    /** The number of key-values in the response to a write. */
-    private static long keyValues(Outcome outcome) {
-        if (outcome instanceof Outcome.Ranged ranged) {
-            return ranged.keyValues().size();
-        }
-        if (outcome instanceof Outcome.Deleted deleted) {
-            return deleted.previous().size();
-        }
-        if (outcome instanceof Outcome.Decided decided) {
-            long sum = 0;
-            for (Outcome nested : decided.outcomes()) {
-                sum += keyValues(nested);
-            }
-            return sum;
-        }
-        return 0;
+        return answers.write(access.caller(replica), new Request(command, RequestMetadata.requestId()));
     }
 }

@@ -11,7 +11,6 @@ import io.mandate.etcdapi.LeaseLeasesRequest;
 import io.mandate.etcdapi.LeaseLeasesResponse;
 import io.mandate.etcdapi.LeaseRevokeRequest;
 import io.mandate.etcdapi.LeaseRevokeResponse;
-import io.mandate.etcdapi.LeaseStatus;
 import io.mandate.etcdapi.LeaseTimeToLiveRequest;
 import io.mandate.etcdapi.LeaseTimeToLiveResponse;
 import io.mandate.keyspace.api.Command;
@@ -19,19 +18,18 @@ import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.server.etcd.call.AccessControl;
+import io.mandate.server.etcd.call.AnswerRoom;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.Requirement;
-import io.mandate.server.etcd.call.ResponseTranslation;
 import io.mandate.server.etcd.call.UnaryResponses;
 import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.lease.LeaseTime;
 import io.mandate.server.raft.Replica;
-import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -53,6 +51,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final Writes writes;
     private final RequireLeaderStreams requireLeaderStreams;
     private final Executor largeReads;
+    private final LeaseLists lists;
 
     /**
      * Creates the service.
@@ -66,6 +65,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             Headers headers,
             Writes writes,
             RequireLeaderStreams requireLeaderStreams,
+            AnswerRoom answers,
             Executor largeReads) {
         this.replica = replica;
         this.keeper = keeper;
@@ -74,6 +74,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         this.writes = writes;
         this.requireLeaderStreams = requireLeaderStreams;
         this.largeReads = largeReads;
+        this.lists = new LeaseLists(replica, answers, largeReads);
     }
 
     @Override
@@ -137,7 +138,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> responses) {
         Caller caller = access.caller(replica);
-        CompletableFuture<LeaseTimeToLiveResponse> found = caller.read(Requirement.ANY_USER, () -> timeToLive(request));
+        CompletableFuture<LeaseTimeToLiveResponse> found = caller.read(Requirement.ANY_USER, () -> timeToLive(caller, request));
         // The keys in the response count, whichever the lease has by now.
         UnaryResponses.send(
                 found.thenCompose(response -> caller.authorize(Requirement.readAll(response.getKeysList()))
@@ -146,25 +147,22 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 response -> response);
     }
 
-    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Caller caller, LeaseTimeToLiveRequest request) {
         CompletableFuture<LeaseTime> time = keeper.timeToLive(request.getID());
         // The keys are read on this node, which must have caught up with the leader's answer.
         CompletableFuture<LeaseTime> caughtUp = request.getKeys()
                 ? time.thenCombine(replica.readBarrier(), (found, read) -> found)
                         .thenApplyAsync(found -> found, largeReads)
                 : time;
-        return caughtUp.thenApply(found -> {
+        return caughtUp.thenCompose(found -> {
             LeaseTimeToLiveResponse.Builder response = LeaseTimeToLiveResponse.newBuilder()
                     .setHeader(headers.now())
                     .setID(request.getID())
                     .setTTL(found.isNotFound() ? -1 : found.remainingMillis() / 1000)
                     .setGrantedTTL(ceilSeconds(found.grantedMillis()));
-            if (request.getKeys() && !found.isNotFound()) {
-                replica.keyspace()
-                        .keysOf(request.getID())
-                        .forEach(key -> response.addKeys(ResponseTranslation.wire(key)));
-            }
-            return response.build();
+            return request.getKeys() && !found.isNotFound()
+                    ? lists.addKeys(caller, response).thenApply(LeaseTimeToLiveResponse.Builder::build)
+                    : CompletableFuture.completedFuture(response.build());
         });
     }
 
@@ -175,16 +173,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> responses) {
         Caller caller = access.caller(replica);
-        CompletableFuture<Long> caughtUp = caller.read(Requirement.ANY_USER, replica::readBarrier)
-                .thenApplyAsync(read -> caller.check(Requirement.LIST_LEASES), largeReads);
-        UnaryResponses.send(caughtUp, responses, read -> {
-            LeaseLeasesResponse.Builder response =
-                    LeaseLeasesResponse.newBuilder().setHeader(headers.now());
-            replica.keyspace().leases().stream()
-                    .sorted(Comparator.comparingLong(Lease::grantIndex))
-                    .forEach(
-                            lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
-            return response.build();
-        });
+        CompletableFuture<LeaseLeasesResponse.Builder> listed = caller.read(Requirement.ANY_USER, replica::readBarrier)
+                .thenComposeAsync(read -> lists.leases(caller), largeReads);
+        UnaryResponses.send(listed, responses, response -> response.setHeader(headers.now()).build());
     }
 }

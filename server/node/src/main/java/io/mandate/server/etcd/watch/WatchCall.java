@@ -306,12 +306,23 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     @Override
     public void compacted(long watchId, long compactedRevision) {
+        cancelAsCompacted(watchId, compactedRevision, "");
+    }
+
+    /** Every etcd client knows what to do about a compaction: read again, and watch from there. */
+    @Override
+    public void tooLarge(long watchId, long revision, long bytesMax) {
+        cancelAsCompacted(watchId, revision + 1, EtcdErrors.asGoError(EtcdErrors.eventsTooLarge(revision, bytesMax)));
+    }
+
+    private void cancelAsCompacted(long watchId, long compactedRevision, String reason) {
         watched.remove(watchId);
         send(WatchResponse.newBuilder()
                 .setHeader(headers.at(0))
                 .setWatchId(watchId)
                 .setCanceled(true)
                 .setCompactRevision(compactedRevision)
+                .setCancelReason(reason)
                 .build());
     }
 }

@@ -1,7 +1,9 @@
 package io.mandate.server.raft.group;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Request;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
 import io.mandate.raft.Position;
@@ -132,13 +134,15 @@ final class Applier {
 
     /** Returns the number of the batch's requests. */
     private int applyRequests(Position position, RequestBatch batch) {
-        List<Outcome> outcomes = machine.apply(position.index(), position.term(), batch.requests(context.versions()));
+        AnswerRules rules = batch.rules(queue.isAwaited(position) ? queue.limits().writeBytesMax() : 0);
+        List<Request> requests = batch.requests(context.versions());
+        List<Outcome> outcomes = machine.apply(position.index(), position.term(), requests, rules);
         List<Proposal> own = queue.applied(position);
         batch.completed();
         if (!own.isEmpty()) {
             completions.add(new Completion(own, outcomes));
         }
-        return outcomes.size();
+        return requests.size();
     }
 
     /** Applies an entry that Raft has made itself: a configuration, or the start of a term. */

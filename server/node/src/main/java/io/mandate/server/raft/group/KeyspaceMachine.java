@@ -1,12 +1,15 @@
 package io.mandate.server.raft.group;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.AnswerRules;
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.raft.ApplyMeters;
 import io.mandate.server.raft.StateMachineListener;
 import java.util.ArrayList;
@@ -21,6 +24,12 @@ final class KeyspaceMachine {
     /** History entries removed in one step: well below a millisecond of work. */
     private static final int TRIM_STEPS = 1_000;
 
+    /**
+     * The answers to an entry without bounds may together be so many times as large as one. Until they are translated,
+     * they take a 20th of their size.
+     */
+    private static final int ANSWERS_PER_ENTRY = 8;
+
     private final List<StateMachineListener> listeners = new CopyOnWriteArrayList<>();
     private final ApplyMeters meters = new ApplyMeters();
     private volatile Keyspace keyspace;
@@ -28,6 +37,7 @@ final class KeyspaceMachine {
     /** What was applied in {@link #term} and not published yet. */
     private List<Applied> applied = new ArrayList<>();
 
+    private int unpublishedEvents;
     private long term;
 
     KeyspaceMachine(KeyspaceLimits limits) {
@@ -60,21 +70,25 @@ final class KeyspaceMachine {
         return meters;
     }
 
-    /** Applies the requests of an entry, and returns their outcomes. */
-    List<Outcome> apply(long index, long entryTerm, List<Request> requests) {
+    /** Applies the requests of an entry, and returns their outcomes if they are awaited. Listeners may be told meanwhile. */
+    List<Outcome> apply(long index, long entryTerm, List<Request> requests, AnswerRules rules) {
         if (entryTerm != term) {
             publish();
             term = entryTerm;
         }
         List<Outcome> outcomes = new ArrayList<>(requests.size());
+        long answerBytes = 0;
         long startNanos = System.nanoTime();
         for (Request request : requests) {
-            Applied result = keyspace.apply(index, entryTerm, request);
+            Applied result = keyspace.apply(index, entryTerm, request, after(answerBytes, rules));
             long endNanos = System.nanoTime();
             meters.applied(request.command(), result, endNanos - startNanos);
             startNanos = endNanos;
-            applied.add(result);
-            outcomes.add(result.outcome());
+            if (rules.isAwaited()) {
+                outcomes.add(result.outcome());
+                answerBytes += rules.isReplicated() ? 0 : AnswerSize.of(result.outcome());
+            }
+            addUnpublished(request, result);
             if (request.command() instanceof Command.FinishRecovery) {
                 install(keyspace); // the revision has leapt without events
             }
@@ -82,11 +96,29 @@ final class KeyspaceMachine {
         return outcomes;
     }
 
+    /** The rules for the next request of an entry. Replicated ones bound each request by what its proposer admitted. */
+    private static AnswerRules after(long answerBytes, AnswerRules rules) {
+        return answerBytes / ANSWERS_PER_ENTRY <= rules.bytesMax()
+                ? rules
+                : AnswerRules.local(AnswerLimits.UNCOUNTED_BYTES_MAX, true);
+    }
+
+    /** Listeners get the events without the key-values of the answer, which their queues would not count. */
+    private void addUnpublished(Request request, Applied result) {
+        boolean isSmall = AnswerSize.isAlwaysZero(request.command()) || result.outcome() instanceof Outcome.Refused;
+        applied.add(isSmall ? result : result.withOutcome(new Outcome.Done(result.outcome().revision())));
+        unpublishedEvents += result.events().size();
+        if (unpublishedEvents >= Applied.EVENTS_MAX) {
+            publish();
+        }
+    }
+
     /** Tells the listeners what was applied. */
     void publish() {
         if (!applied.isEmpty()) {
             List<Applied> published = applied;
             applied = new ArrayList<>();
+            unpublishedEvents = 0;
             listeners.forEach(listener -> listener.applied(term, published));
         }
     }

@@ -2,6 +2,7 @@ package io.mandate.server.raft.group;
 
 import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 
+import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.raft.Admission;
 import io.mandate.raft.RaftCore;
@@ -34,14 +35,16 @@ final class Proposer {
     private final PeerNetwork network;
     private final LoopTasks loop;
     private final ProposalQueue queue;
+    private final KeyspaceMachine machine;
     private final KnownLeader leader;
     private final LeaderCalls leaderCalls;
 
-    Proposer(GroupContext context, ProposalQueue queue, KnownLeader leader, LeaderCalls leaderCalls) {
+    Proposer(GroupContext context, ProposalQueue queue, KeyspaceMachine machine, KnownLeader leader, LeaderCalls leaderCalls) {
         this.versions = context.versions();
         this.network = context.network();
         this.loop = context.loop();
         this.queue = queue;
+        this.machine = machine;
         this.leader = leader;
         this.leaderCalls = leaderCalls;
     }
@@ -49,9 +52,10 @@ final class Proposer {
     /** Proposes or forwards what waits, in batches. Without a leader that can be reached, it goes on waiting. */
     void propose(RaftCore core) {
         int version = network.commonVersion();
+        Keyspace keyspace = machine.keyspace();
         long elsewhere = leader.leaderElsewhere();
         if (leader.isSelf()) {
-            for (var batch = queue.next(version); batch.isPresent(); batch = queue.next(version)) {
+            for (var batch = queue.next(version, keyspace); batch.isPresent(); batch = queue.next(version, keyspace)) {
                 if (core.propose(batch.get()) != Admission.ACCEPTED) {
                     queue.putBack(batch.get());
                     return;
@@ -59,7 +63,7 @@ final class Proposer {
                 queue.appended(core.last(), batch.get());
             }
         } else if (elsewhere != NO_LEADER && network.isConnected(elsewhere)) {
-            for (var batch = queue.next(version); batch.isPresent(); batch = queue.next(version)) {
+            for (var batch = queue.next(version, keyspace); batch.isPresent(); batch = queue.next(version, keyspace)) {
                 forward(elsewhere, batch.get());
             }
         }
@@ -92,13 +96,14 @@ final class Proposer {
             return CompletableFuture.completedFuture(OutcomesCodec.notLeader());
         }
         List<Proposal> proposals = RequestBatch.decode(ByteBuffer.wrap(request), versions, queue::proposal);
+        boolean knowsBounds = RequestBatch.hasBounds(ByteBuffer.wrap(request));
         proposals.forEach(queue::add);
         loop.wake();
         CompletableFuture<byte[]> response = new CompletableFuture<>();
         AtomicInteger open = new AtomicInteger(proposals.size());
         BiConsumer<Outcome, Throwable> completed = (outcome, failure) -> {
             if (open.decrementAndGet() == 0) {
-                response.complete(OutcomesCodec.write(proposals));
+                response.complete(OutcomesCodec.write(proposals, queue.limits().writeBytesMax(), knowsBounds));
             }
         };
         for (Proposal proposal : proposals) {

@@ -75,8 +75,8 @@ public final class RaftGroup {
                 number, leader, core::voters, core::connectedVoters, settings.electionTimeoutMillis());
         this.announcer = new LeaderAnnouncer(context, leader, machine);
         this.transfer = new LeaderTransfer(context, core, leader);
-        this.queue = new ProposalQueue(settings, loop::nanoTime);
-        this.proposer = new Proposer(context, queue, leader, leaderCalls);
+        this.queue = new ProposalQueue(settings, context.memory(), loop::nanoTime);
+        this.proposer = new Proposer(context, queue, machine, leader, leaderCalls);
         this.reads = new ReadBarriers(settings.requestTimeoutMillis(), loop::nanoTime);
         this.configurations = new ConfigurationQueue(loop::wake);
         this.snapshots = new GroupSnapshots(number, context.options(), context.network(), loop, context.background());

@@ -113,7 +113,7 @@ public final class StoppedNode implements AutoCloseable {
             new LogEntries(log, group, last.index() + 1, PeerVersions.SUPPORTED).forEachRemaining(entry -> {
                 if (entry.content() instanceof RequestBatch batch) {
                     batch.requests(PeerVersions.SUPPORTED)
-                            .forEach(request -> keyspace.apply(entry.index(), entry.term(), request));
+                            .forEach(request -> keyspace.apply(entry.index(), entry.term(), request, batch.rules(0)));
                 }
             });
         }

@@ -1,12 +1,16 @@
 package io.mandate.server.raft.proposal;
 
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.codec.OutcomeCodec;
+import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.raft.ReplicationException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -32,24 +36,52 @@ public final class OutcomesCodec {
         return new byte[] {NOT_LEADER};
     }
 
-    /** Encodes the outcomes of {@code proposals}, all of which are complete. */
-    public static byte[] write(List<Proposal> proposals) {
-        int size = 1;
-        for (Proposal proposal : proposals) {
-            Outcome outcome = outcomeOf(proposal.outcome);
-            size += 1 + (outcome == null ? 0 : OutcomeCodec.size(outcome));
+    /**
+     * Encodes the outcomes of {@code proposals}, all of which are complete.
+     *
+     * @param answerBytesMax the size of their answers together; further ones are reported as lost
+     * @param knowsBounds whether the node that asked knows the refusals because of an answer's size
+     */
+    public static byte[] write(List<Proposal> proposals, long answerBytesMax, boolean knowsBounds) {
+        List<@Nullable Outcome> outcomes = new ArrayList<>(proposals.size());
+        byte[] states = new byte[proposals.size()];
+        int size = 1 + states.length;
+        long leftBytes = answerBytesMax;
+        for (int i = 0; i < states.length; i++) {
+            Outcome outcome = outcomeOf(proposals.get(i).outcome);
+            if (outcome == null) {
+                states[i] = (byte) failureOf(proposals.get(i).outcome).code();
+            } else {
+                long bytes = AnswerSize.of(outcome);
+                if (bytes > Math.max(leftBytes, AnswerLimits.UNCOUNTED_BYTES_MAX)) {
+                    outcome = new Outcome.Refused(outcome.revision(), Outcome.Refused.Reason.ANSWER_LOST);
+                } else if (bytes > AnswerLimits.UNCOUNTED_BYTES_MAX) {
+                    leftBytes -= bytes;
+                }
+                states[i] = knowsBounds ? 0 : stateWithoutBounds(outcome);
+                size += states[i] == 0 ? OutcomeCodec.size(outcome) : 0;
+            }
+            outcomes.add(outcome);
         }
         ByteBuffer bytes = ByteBuffer.allocate(size).put(ACCEPTED);
-        for (Proposal proposal : proposals) {
-            Outcome outcome = outcomeOf(proposal.outcome);
-            if (outcome == null) {
-                bytes.put((byte) failureOf(proposal.outcome).code());
-            } else {
-                bytes.put((byte) 0);
-                OutcomeCodec.write(outcome, bytes);
+        for (int i = 0; i < states.length; i++) {
+            bytes.put(states[i]);
+            if (states[i] == 0) {
+                OutcomeCodec.write(Objects.requireNonNull(outcomes.get(i)), bytes);
             }
         }
         return bytes.array();
+    }
+
+    /** The failures that say as much about the request's effect as the refusals that an older release cannot read. */
+    private static byte stateWithoutBounds(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Refused.Reason.ANSWER_LOST) {
+            return (byte) ReplicationException.Kind.TIMED_OUT.code();
+        }
+        if (outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Refused.Reason.ANSWER_TOO_LARGE) {
+            return (byte) ReplicationException.Kind.REQUEST_TOO_LARGE.code();
+        }
+        return 0;
     }
 
     /** Completes {@code proposals} with the leader's outcomes; the outcome of those that cannot be read is unknown. */

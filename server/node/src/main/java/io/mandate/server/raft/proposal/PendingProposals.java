@@ -1,5 +1,8 @@
 package io.mandate.server.raft.proposal;
 
+import io.mandate.keyspace.api.Request;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.raft.RaftSettings;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,23 +13,29 @@ final class PendingProposals {
     /** The proposals of one group; more are refused. etcd's bound of unapplied entries. */
     static final int COUNT_MAX = 5_000;
 
-    /**
-     * The encoded size of the proposals of all groups, of which each group has its share: dozens of the largest
-     * requests, and memory that a node of any size has.
-     */
+    /** The weight of the proposals of all groups, if the budget allows so much: dozens of the largest requests. */
     static final int BYTES_MAX = 128 << 20;
 
     /** {@linkplain Proposal#isUrgent Urgent} proposals have a tenth more of both limits, which others cannot use up. */
     private static final int RESERVE_PARTS = 10;
 
     private final int bytesMax;
+    private final int answerBytesMax;
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
     private final LongAdder failed = new LongAdder();
 
     /** Has a share of the bytes, so that a group without a leader does not use them all; one request always fits. */
-    PendingProposals(RaftSettings settings) {
-        this.bytesMax = Math.max(settings.requestBytesMax(), BYTES_MAX / settings.groups());
+    PendingProposals(RaftSettings settings, MemoryBudget memory, int answerBytesMax) {
+        long shareBytes = Math.min(BYTES_MAX, memory.bytes(Share.LOG)) / settings.groups();
+        this.bytesMax = (int) Math.max(settings.requestBytesMax(), shareBytes);
+        this.answerBytesMax = answerBytesMax;
+    }
+
+    /** What a request of an encoded size is counted as. The heaviest leaves room for others, unless its bytes do not. */
+    int weightOf(Request request, int requestBytes) {
+        long weight = requestBytes + ProposalWeight.of(request, answerBytesMax);
+        return (int) Math.max(requestBytes, Math.min(weight, bytesMax / 2));
     }
 
     int count() {

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.proposal;
 
+import io.mandate.keyspace.api.AnswerBound;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
@@ -17,6 +18,7 @@ public final class Proposal {
 
     public final Request request;
     final int bytes;
+    final int weight;
     final long deadlineNanos;
     public final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     private final PendingProposals pending;
@@ -33,6 +35,7 @@ public final class Proposal {
         this.abandoned = abandoned;
         this.request = request;
         this.bytes = bytes;
+        this.weight = pending.weightOf(request, bytes);
         this.deadlineNanos = deadlineNanos;
         this.pending = pending;
     }
@@ -56,6 +59,13 @@ public final class Proposal {
         return true;
     }
 
+    /** The largest answer for which the node that was asked has made room; 0 if it has made none. */
+    int answerRoomBytes() {
+        return request.answerBound().equals(AnswerBound.NONE)
+                ? 0
+                : request.answerBound().bytes();
+    }
+
     boolean isOverdue(long nowNanos) {
         return nowNanos - deadlineNanos >= 0;
     }
@@ -63,7 +73,7 @@ public final class Proposal {
     /** Completes the proposal; no effect if it has completed or failed. */
     public void complete(Outcome result) {
         if (outcome.complete(result)) {
-            pending.completed(bytes, false);
+            pending.completed(weight, false);
         }
     }
 
@@ -75,7 +85,7 @@ public final class Proposal {
     /** Fails the proposal; no effect if it has completed or failed. */
     public void fail(ReplicationException failure) {
         if (outcome.completeExceptionally(failure)) {
-            pending.completed(bytes, true);
+            pending.completed(weight, true);
         }
     }
 }

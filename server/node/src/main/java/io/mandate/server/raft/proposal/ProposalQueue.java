@@ -1,8 +1,11 @@
 package io.mandate.server.raft.proposal;
 
+import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.raft.Position;
+import io.mandate.server.memory.AnswerLimits;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicationException;
@@ -31,6 +34,7 @@ public final class ProposalQueue {
     private record Appended(Position position, RequestBatch batch) {}
 
     private final RaftSettings settings;
+    private final AnswerLimits limits;
     private final LongSupplier nanoTime;
     private final PendingProposals pending;
     private final Queue<Proposal> added = new ConcurrentLinkedQueue<>();
@@ -46,10 +50,15 @@ public final class ProposalQueue {
     private volatile boolean stopped;
 
     /** @param nanoTime the loop's clock */
-    public ProposalQueue(RaftSettings settings, LongSupplier nanoTime) {
+    public ProposalQueue(RaftSettings settings, MemoryBudget memory, LongSupplier nanoTime) {
         this.settings = settings;
         this.nanoTime = nanoTime;
-        this.pending = new PendingProposals(settings);
+        this.limits = AnswerLimits.of(memory, settings.groups(), settings.requestBytesMax());
+        this.pending = new PendingProposals(settings, memory, limits.writeBytesMax());
+    }
+
+    public AnswerLimits limits() {
+        return limits;
     }
 
     public int pending() {
@@ -100,7 +109,7 @@ public final class ProposalQueue {
             proposal.refuse(new ReplicationException(
                     Kind.REQUEST_TOO_LARGE,
                     "a request of " + proposal.bytes + " bytes is above the limit of " + settings.requestBytesMax()));
-        } else if (!pending.admit(proposal.bytes, proposal.isUrgent())) {
+        } else if (!pending.admit(proposal.weight, proposal.isUrgent())) {
             proposal.refuse(new ReplicationException(
                     Kind.TOO_MANY_REQUESTS, pending.limits() + ", are waiting on this node: retry later"));
         } else {
@@ -111,27 +120,56 @@ public final class ProposalQueue {
         }
     }
 
-    /** Packs the next batch; nothing if no request waits. */
-    public Optional<RequestBatch> next(int version) {
+    /**
+     * Packs the next batch; nothing if no request waits. The answers for which room was made fit into one response.
+     *
+     * @param keyspace this node's, by which answers are forecast if the batch cannot have bounds
+     */
+    public Optional<RequestBatch> next(int version, Keyspace keyspace) {
         takeAdded();
         List<Proposal> packed = new ArrayList<>();
         int bytes = 0;
+        long answerBytes = 0;
         for (Proposal next = pollWaiting(); next != null; next = pollWaiting()) {
             if (!packed.isEmpty()
-                    && (bytes + next.bytes > RequestBatch.BYTES_MAX || packed.size() == RequestBatch.REQUESTS_MAX)) {
+                    && (bytes + next.bytes > RequestBatch.BYTES_MAX
+                            || packed.size() == RequestBatch.REQUESTS_MAX
+                            || answerBytes + next.answerRoomBytes() > limits.writeBytesMax())) {
                 waitingLike(next).addFirst(next);
                 break;
             }
-            if (!next.outcome.isDone() && !next.dropIfAbandoned()) {
+            if (!next.outcome.isDone()
+                    && !next.dropIfAbandoned()
+                    && (RequestBatch.hasBounds(version) || !refuseByForecast(next, keyspace))) {
                 packed.add(next);
                 bytes += next.bytes;
+                answerBytes += next.answerRoomBytes();
             }
         }
         if (packed.isEmpty()) {
             return Optional.empty();
         }
         time(packed.get(0));
-        return Optional.of(RequestBatch.of(packed, version));
+        return Optional.of(RequestBatch.of(packed, version, limits));
+    }
+
+    /**
+     * Refuses a request whose answer would be too large now, and returns whether it has. An entry without bounds is
+     * applied whatever its answer, also by members of an older release, which build all of it.
+     */
+    private boolean refuseByForecast(Proposal proposal, Keyspace keyspace) {
+        Request request = proposal.request;
+        long bytesMax = Math.min(limits.writeBytesMax(), request.answerBound().bytes());
+        if (request.id() != null) {
+            // Such entries forget answers by a fixed bound. Up to twice this node's bound, that is tolerated.
+            long roomBytes = Math.min(limits.keptBytesMax(), 2L * limits.keptBytesMax() - keyspace.keptAnswerBytes());
+            bytesMax = Math.min(bytesMax, Math.max(AnswerLimits.UNCOUNTED_BYTES_MAX, roomBytes));
+        }
+        if (!keyspace.answerWouldExceed(request, bytesMax)) {
+            return false;
+        }
+        proposal.complete(new Outcome.Refused(keyspace.revision(), Outcome.Refused.Reason.ANSWER_TOO_LARGE));
+        return true;
     }
 
     private @Nullable Proposal pollWaiting() {
@@ -177,6 +215,16 @@ public final class ProposalQueue {
                     new ReplicationException(Kind.LEADER_CHANGED, "the leader has changed, and removed the request"));
         }
         appended.addLast(new Appended(position, batch));
+    }
+
+    /** Whether the entry at a position, the next one to be applied, has requests of this node. */
+    public boolean isAwaited(Position position) {
+        for (Appended entry : appended) {
+            if (entry.position().index() >= position.index()) {
+                return entry.position().equals(position);
+            }
+        }
+        return false;
     }
 
     /** Returns the requests of this node that the entry at a position has, and which the caller completes. */

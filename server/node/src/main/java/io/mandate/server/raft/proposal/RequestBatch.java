@@ -1,9 +1,12 @@
 package io.mandate.server.raft.proposal;
 
+import io.mandate.keyspace.api.AnswerBound;
+import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.raft.Command;
+import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.raft.transport.PeerVersions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,12 +17,16 @@ import java.util.Optional;
  * Requests that travel together: as one log entry, or in one call to the leader. Encoded as
  *
  * <pre>
- *   format (1) | count (4) | requests
+ *   1 (1) | count (4) | requests
+ *   2 (1) | count (4) | bound of an answer (4) | bound of kept answers (4) | for each request: its bound (4) | request
  * </pre>
  *
  * The version of the peer protocol determines the format, see {@link #formatOf}: a new command, or a changed one, needs
  * a new version. A batch is encoded in the version that all members speak, so that no member has an entry in its log
  * that it cannot read.
+ *
+ * <p>Members have different heaps, so only bounds that are in the entry can refuse a request. Those of format 2 are the
+ * leader's; a request's own is that of the node which answers it, negative unless it is the last.
  *
  * <p>On the node that proposed it, a batch has its proposals, and is applied without decoding.
  */
@@ -38,6 +45,11 @@ public final class RequestBatch implements Command {
 
     private static final int HEADER_BYTES = 1 + 4;
 
+    /** The first format that has bounds. */
+    private static final int BOUNDED_FORMAT = 2;
+
+    private static final int BOUNDS_BYTES = 4 + 4;
+
     /** Makes something of a decoded request and its encoded size. */
     public interface Decoded<T> {
         T of(Request request, int bytes);
@@ -52,17 +64,50 @@ public final class RequestBatch implements Command {
     }
 
     /** @param version the version of the peer protocol that all readers speak */
-    static RequestBatch of(List<Proposal> proposals, int version) {
-        int requestBytes = 0;
+    static RequestBatch of(List<Proposal> proposals, int version, AnswerLimits limits) {
+        boolean bounded = hasBounds(version);
+        int bytes = bounded ? BOUNDS_BYTES + Integer.BYTES * proposals.size() : 0;
         for (Proposal proposal : proposals) {
-            requestBytes += proposal.bytes;
+            bytes += proposal.bytes;
         }
-        ByteBuffer entry = ByteBuffer.allocate(ENTRY_HEADER_BYTES + HEADER_BYTES + requestBytes);
+        ByteBuffer entry = ByteBuffer.allocate(ENTRY_HEADER_BYTES + HEADER_BYTES + bytes);
         entry.position(ENTRY_HEADER_BYTES).put((byte) formatOf(version)).putInt(proposals.size());
+        if (bounded) {
+            entry.putInt(limits.writeBytesMax()).putInt(limits.keptBytesMax());
+        }
         for (Proposal proposal : proposals) {
+            if (bounded) {
+                AnswerBound bound = proposal.request.answerBound();
+                entry.putInt(bound.isLast() ? bound.bytes() : -bound.bytes());
+            }
             RequestCodec.write(proposal.request, entry);
         }
         return new RequestBatch(entry.array(), proposals);
+    }
+
+    /** Whether the batches of a version of the peer protocol have bounds for answers. */
+    public static boolean hasBounds(int version) {
+        return formatOf(version) >= BOUNDED_FORMAT;
+    }
+
+    /** Whether a readable batch without the header of an entry has bounds; does not change the buffer. */
+    public static boolean hasBounds(ByteBuffer bytes) {
+        return (bytes.get(bytes.position()) & 0xff) >= BOUNDED_FORMAT;
+    }
+
+    /**
+     * The rules by which the requests must be applied.
+     *
+     * @param awaitedBytesMax the largest answer that this node builds if the batch has no bounds; 0 if nobody here
+     *     waits for the answers
+     */
+    public AnswerRules rules(long awaitedBytesMax) {
+        ByteBuffer bytes = encoded();
+        if (!hasBounds(bytes)) {
+            return AnswerRules.local(awaitedBytesMax, awaitedBytesMax > 0);
+        }
+        bytes.position(bytes.position() + HEADER_BYTES);
+        return new AnswerRules(bytes.getInt(), bytes.getInt(), true, awaitedBytesMax > 0);
     }
 
     /** The batch in an entry of the log, as {@code EntryCodec} defines it. */
@@ -139,6 +184,9 @@ public final class RequestBatch implements Command {
         if (count < 1 || count > REQUESTS_MAX) {
             return Optional.of("a batch of " + count + " requests, expected 1 to " + REQUESTS_MAX);
         }
+        if (hasBounds(bytes) && bytes.remaining() < HEADER_BYTES + BOUNDS_BYTES) {
+            return Optional.of("a batch of format " + format + " without its bounds");
+        }
         return Optional.empty();
     }
 
@@ -151,13 +199,16 @@ public final class RequestBatch implements Command {
         rejectionReason(bytes, versions).ifPresent(reason -> {
             throw new UnreadableBatchException(reason);
         });
+        boolean bounded = hasBounds(bytes);
         bytes.get();
         int count = bytes.getInt();
+        bytes.position(bytes.position() + (bounded ? BOUNDS_BYTES : 0));
         List<T> requests = new ArrayList<>(count);
         try {
             for (int i = 0; i < count; i++) {
+                AnswerBound bound = bounded ? bound(bytes) : AnswerBound.NONE;
                 int start = bytes.position();
-                Request request = RequestCodec.read(bytes);
+                Request request = RequestCodec.read(bytes).with(bound);
                 requests.add(decoded.of(request, bytes.position() - start));
             }
         } catch (MalformedDataException | IllegalArgumentException malformed) {
@@ -168,5 +219,13 @@ public final class RequestBatch implements Command {
             throw new UnreadableBatchException(bytes.remaining() + " bytes after a batch of " + count + " requests");
         }
         return requests;
+    }
+
+    private static AnswerBound bound(ByteBuffer bytes) {
+        if (bytes.remaining() < Integer.BYTES) {
+            throw new IllegalArgumentException("its bound is missing");
+        }
+        int bound = bytes.getInt();
+        return bound == AnswerBound.NONE.bytes() ? AnswerBound.NONE : new AnswerBound(Math.abs(bound), bound > 0);
     }
 }

@@ -3,6 +3,7 @@ package io.mandate.server.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
@@ -37,17 +38,17 @@ class KeyspaceMachineTest {
 
     @Test
     void eachRequestHasItsOutcome() {
-        assertThat(machine.apply(7, 1, puts("a", "b")))
+        assertThat(machine.apply(7, 1, puts("a", "b"), AnswerRules.UNLIMITED))
                 .extracting(Outcome::revision)
                 .containsExactly(2L, 3L);
     }
 
     @Test
     void listenersAreNotifiedOfEverythingOnceAndByTerm() {
-        machine.apply(7, 1, puts("a"));
-        machine.apply(8, 1, puts("b", "c"));
+        machine.apply(7, 1, puts("a"), AnswerRules.UNLIMITED);
+        machine.apply(8, 1, puts("b", "c"), AnswerRules.UNLIMITED);
         assertThat(notified).isEmpty();
-        machine.apply(9, 2, puts("d"));
+        machine.apply(9, 2, puts("d"), AnswerRules.UNLIMITED);
         machine.publish();
         machine.publish();
         assertThat(notified).containsExactly("3 in term 1", "1 in term 2");
@@ -55,7 +56,7 @@ class KeyspaceMachineTest {
 
     @Test
     void aSnapshotReplacesEverythingAfterWhatWasAppliedBefore() {
-        machine.apply(7, 1, puts("a"));
+        machine.apply(7, 1, puts("a"), AnswerRules.UNLIMITED);
         machine.install(new Keyspace(KeyspaceLimits.DEFAULT));
         assertThat(notified).containsExactly("1 in term 1", "restored at revision 1");
     }

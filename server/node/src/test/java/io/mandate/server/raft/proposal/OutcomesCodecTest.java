@@ -23,7 +23,7 @@ class OutcomesCodecTest {
         done.get(0).complete(new Outcome.Written(7, null));
         done.get(1).fail(new ReplicationException(ReplicationException.Kind.TOO_MANY_REQUESTS, "full"));
         done.get(2).complete(new Outcome.Written(8, null));
-        byte[] response = OutcomesCodec.write(done);
+        byte[] response = OutcomesCodec.write(done, 1 << 20, true);
         return Arrays.copyOfRange(response, 1, response.length); // after the state
     }
 

@@ -3,8 +3,10 @@ package io.mandate.server.raft.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
@@ -27,8 +29,9 @@ class ProposalQueueTest {
     private static final int REQUEST_BYTES_MAX = 3 << 19;
     private static final int VERSION = PeerVersions.SUPPORTED.highest();
 
+    private final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
     private final ProposalQueue queue =
-            new ProposalQueue(new RaftSettings(1, 100, 300, 1_000, REQUEST_BYTES_MAX), System::nanoTime);
+            new ProposalQueue(new RaftSettings(1, 100, 300, 1_000, REQUEST_BYTES_MAX), TestBatches.MEMORY, System::nanoTime);
 
     private CompletableFuture<Outcome> propose(Request request) {
         return queue.propose(request, RequestCodec.size(request));
@@ -39,7 +42,7 @@ class ProposalQueueTest {
     }
 
     private RequestBatch next() {
-        return queue.next(VERSION).orElseThrow();
+        return queue.next(VERSION, keyspace).orElseThrow();
     }
 
     private static List<CompletableFuture<Outcome>> outcomesOf(RequestBatch batch) {
@@ -63,7 +66,7 @@ class ProposalQueueTest {
         assertThat(next().proposals()).hasSize(RequestBatch.REQUESTS_MAX);
         assertThat(next().proposals()).hasSize(3);
         assertThat(next().proposals()).as("larger than a batch").hasSize(1);
-        assertThat(queue.next(VERSION)).isEmpty();
+        assertThat(queue.next(VERSION, keyspace)).isEmpty();
     }
 
     @Test
@@ -101,7 +104,7 @@ class ProposalQueueTest {
         queue.appended(new Position(9, 4), next());
         queue.appended(new Position(8, 6), TestBatches.of(VERSION, "c"));
         assertFailed(removed, ReplicationException.Kind.LEADER_CHANGED, "removed");
-        assertThat(queue.next(VERSION)).isEmpty();
+        assertThat(queue.next(VERSION, keyspace)).isEmpty();
         assertThat(queue.applied(new Position(8, 6))).hasSize(1);
     }
 
@@ -123,7 +126,7 @@ class ProposalQueueTest {
         queue.expire(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
         assertFailed(appended, ReplicationException.Kind.TIMED_OUT, "majority");
         assertFailed(waiting, ReplicationException.Kind.NO_LEADER, "leader");
-        assertThat(queue.next(VERSION)).isEmpty();
+        assertThat(queue.next(VERSION, keyspace)).isEmpty();
     }
 
     @Test
@@ -178,13 +181,13 @@ class ProposalQueueTest {
     @Test
     void theOldestRequestOfABatchIsTimedOnce() {
         AtomicLong nanos = new AtomicLong(7);
-        ProposalQueue timed = new ProposalQueue(RaftSettings.DEFAULT, nanos::get);
+        ProposalQueue timed = new ProposalQueue(RaftSettings.DEFAULT, TestBatches.MEMORY, nanos::get);
         for (int i = 0; i < 3; i++) {
             timed.propose(put(1), RequestCodec.size(put(1)));
             nanos.addAndGet(1_000_000);
         }
-        timed.putBack(timed.next(VERSION).orElseThrow());
-        ProposalQueue.fail(timed.next(VERSION).orElseThrow(), ReplicationException.stopping());
+        timed.putBack(timed.next(VERSION, keyspace).orElseThrow());
+        ProposalQueue.fail(timed.next(VERSION, keyspace).orElseThrow(), ReplicationException.stopping());
         TextMetrics metrics = new TextMetrics();
         metrics.histogram("seconds", "", Labels.NONE, timed.durations());
         assertThat(metrics.text()).endsWith("seconds_sum 0.003\nseconds_count 1\n");

@@ -64,7 +64,7 @@ class RequestBatchTest {
 
     @Test
     void aCompletedBatchKeepsOnlyItsEntry() {
-        RequestBatch batch = RequestBatch.of(List.of(put("k")), 2);
+        RequestBatch batch = RequestBatch.of(List.of(put("k")), 2, TestBatches.QUEUE.limits());
         batch.completed();
         assertThat(batch.proposals()).isEmpty();
         assertThat(batch.requests(CURRENT)).containsExactly(put("k").request);

@@ -4,12 +4,16 @@ import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.codec.RequestCodec;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.RaftSettings;
 import java.util.stream.Stream;
 
 /** Batches of requests, which only the test completes. */
 public final class TestBatches {
-    private static final ProposalQueue QUEUE = new ProposalQueue(RaftSettings.DEFAULT, System::nanoTime);
+    /** So large that the fixed bounds are reached first. */
+    static final MemoryBudget MEMORY = MemoryBudget.ofHeap(8L << 30);
+
+    static final ProposalQueue QUEUE = new ProposalQueue(RaftSettings.DEFAULT, MEMORY, System::nanoTime);
 
     private TestBatches() {}
 
@@ -20,6 +24,6 @@ public final class TestBatches {
 
     /** A batch for readers that speak a version of the peer protocol. */
     public static RequestBatch of(int version, String... keys) {
-        return RequestBatch.of(Stream.of(keys).map(TestBatches::put).toList(), version);
+        return RequestBatch.of(Stream.of(keys).map(TestBatches::put).toList(), version, QUEUE.limits());
     }
 }

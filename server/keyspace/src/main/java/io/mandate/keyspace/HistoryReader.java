@@ -1,0 +1,125 @@
+package io.mandate.keyspace;
+
+import io.mandate.keyspace.api.AnswerSize;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.HistoryPage;
+import io.mandate.keyspace.api.HistoryQuery;
+import io.mandate.keyspace.index.Version;
+import io.mandate.keyspace.state.State;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads one page of history, concurrently with the writer. A page has whole revisions, and a bounded size. */
+final class HistoryReader {
+    /** After so many changes of one revision, the index may tell faster whether the rest matters to the query. */
+    static final int LARGE_REVISION_CHANGES = 1_024;
+
+    /** The most keys of a query that are looked up in the index for that. */
+    private static final int LOOKED_UP_KEYS_MAX = 256;
+
+    private final State state;
+    private final HistoryQuery query;
+    private final long compacted;
+    private final List<Version> selected = new ArrayList<>();
+    private long bytes;
+    private long position;
+
+    private HistoryReader(State state, HistoryQuery query) {
+        this.state = state;
+        this.query = query;
+        this.compacted = state.compactedRevision();
+    }
+
+    static HistoryPage read(State state, long fromRevision, HistoryQuery query, int changesMax) {
+        HistoryReader reader = new HistoryReader(state, query);
+        if (fromRevision < reader.compacted) {
+            return new HistoryPage.Compacted(reader.compacted);
+        }
+        HistoryPage page = reader.page(fromRevision, changesMax);
+        return state.cutRevision() > fromRevision ? new HistoryPage.Compacted(state.compactedRevision()) : page;
+    }
+
+    private HistoryPage page(long fromRevision, int changesMax) {
+        long latest = state.revision();
+        position = state.historyPosition(fromRevision);
+        long start = position;
+        for (Version first = state.historyAt(position);
+                first != null && first.modRevision() <= latest;
+                first = state.historyAt(position)) {
+            long revision = first.modRevision();
+            if (position - start >= changesMax) {
+                return events(selected, revision, latest);
+            }
+            int before = selected.size();
+            if (!select(revision)) {
+                return before == 0
+                        ? new HistoryPage.TooLarge(revision)
+                        : events(selected.subList(0, before), revision, latest);
+            }
+        }
+        return events(selected, Math.max(fromRevision, latest + 1), latest);
+    }
+
+    /** Selects from the changes of a revision, and moves behind them; returns false if the page gets too large. */
+    private boolean select(long revision) {
+        long start = position;
+        int before = selected.size();
+        for (Version change = state.historyAt(position);
+                change != null && change.modRevision() == revision && bytes <= query.bytesMax();
+                change = state.historyAt(position)) {
+            if (isOfWantedKind(change) && query.keys().contains(Bytes.owning(change.key()))) {
+                add(change);
+            }
+            if (++position - start == LARGE_REVISION_CHANGES && selectRestByIndex(revision, before)) {
+                position = state.historyPosition(revision + 1);
+            }
+        }
+        return bytes <= query.bytesMax();
+    }
+
+    /**
+     * Spares each watcher of a few keys the walk through a delete of millions. The index does not know the order of
+     * changes, so this works only if at most one is missing.
+     */
+    private boolean selectRestByIndex(long revision, int selectedBefore) {
+        List<Version> found = selected.subList(selectedBefore, selected.size());
+        List<Version> missing = new ArrayList<>();
+        int keys = 0;
+        for (Version head : state.newestVersions(query.keys())) {
+            for (Version change = head.at(revision);
+                    change != null && change.modRevision() == revision;
+                    change = change.older()) {
+                if (isOfWantedKind(change) && !found.contains(change)) {
+                    missing.add(change);
+                }
+            }
+            if (++keys > LOOKED_UP_KEYS_MAX || missing.size() > 1) {
+                return false;
+            }
+        }
+        // At the cut revision, the index has lost the first of two changes of one key.
+        if (state.cutRevision() >= revision) {
+            return false;
+        }
+        missing.forEach(this::add);
+        return true;
+    }
+
+    private boolean isOfWantedKind(Version change) {
+        return change.isTombstone() ? query.deletes() : query.puts();
+    }
+
+    private void add(Version change) {
+        selected.add(change);
+        bytes += AnswerSize.of(event(change));
+    }
+
+    private Event event(Version change) {
+        return change.toEvent(query.previousKeyValues() && change.modRevision() > compacted ? change.previous() : null);
+    }
+
+    private HistoryPage events(List<Version> changes, long nextRevision, long latest) {
+        return new HistoryPage.Events(changes.stream().map(this::event).toList(), nextRevision, latest);
+    }
+}

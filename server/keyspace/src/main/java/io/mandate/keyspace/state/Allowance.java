@@ -1,0 +1,63 @@
+package io.mandate.keyspace.state;
+
+import io.mandate.keyspace.api.AnswerSize;
+import io.mandate.keyspace.index.Version;
+
+/** Measures the answer of one request while it is collected, against a bound. Not thread-safe. */
+public final class Allowance {
+    /** The least that a key-value takes in an encoded outcome, beside its key and value. */
+    private static final int ENCODED_KEY_VALUE_BYTES_MIN = 6;
+
+    private final int keyValueBytes;
+    private final boolean builds;
+    private long leftBytes;
+
+    private Allowance(long bytesMax, int keyValueBytes, boolean builds) {
+        this.leftBytes = bytesMax;
+        this.keyValueBytes = keyValueBytes;
+        this.builds = builds;
+    }
+
+    /** For an answer that is needed, unless its {@linkplain AnswerSize size} is above {@code bytesMax}. */
+    public static Allowance building(long bytesMax) {
+        return new Allowance(bytesMax, AnswerSize.KEY_VALUE_BYTES, true);
+    }
+
+    /** For an answer of which it only matters whether its size is above {@code bytesMax}. */
+    static Allowance measuring(long bytesMax) {
+        return new Allowance(bytesMax, AnswerSize.KEY_VALUE_BYTES, false);
+    }
+
+    /** For an answer that is needed, unless its encoding is certainly longer than {@code bytesMax}. */
+    static Allowance encoding(long bytesMax) {
+        return new Allowance(bytesMax, ENCODED_KEY_VALUE_BYTES_MIN, true);
+    }
+
+    /** For an answer of which nothing matters. It is exceeded from the start, so no range is read. */
+    static Allowance none() {
+        return measuring(-1);
+    }
+
+    /** Whether the key-values and the counts are needed. */
+    boolean builds() {
+        return builds;
+    }
+
+    public boolean isExceeded() {
+        return leftBytes < 0;
+    }
+
+    /** Counts a key-value; returns whether the answer is still within the bound. */
+    boolean take(Version version, boolean keyOnly) {
+        leftBytes -= (long) keyValueBytes + version.key().length + (keyOnly ? 0 : version.value().length);
+        return !isExceeded();
+    }
+
+    /** Notes that the answer has at least so many further key-values; returns whether they might fit. */
+    boolean expect(long keyValues) {
+        if (keyValues > leftBytes / keyValueBytes) {
+            leftBytes = -1;
+        }
+        return !isExceeded();
+    }
+}

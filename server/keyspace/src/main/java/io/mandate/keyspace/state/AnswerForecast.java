@@ -1,0 +1,62 @@
+package io.mandate.keyspace.state;
+
+import io.mandate.keyspace.api.AnswerSize;
+import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.TxnOperation;
+
+/**
+ * Measures the answer that a write would have now, without executing it. Its ranges do not see its own changes. Used by
+ * the writer only.
+ */
+public final class AnswerForecast extends TxnBranches.Executor {
+    private final State state;
+    private final Allowance allowance;
+
+    private AnswerForecast(State state, long bytesMax) {
+        this.state = state;
+        this.allowance = Allowance.measuring(bytesMax);
+    }
+
+    public static boolean exceeds(State state, Request request, long bytesMax) {
+        if (!(request.command() instanceof TxnOperation operation)
+                || AnswerSize.isAlwaysZero(request.command())
+                || (request.id() != null && state.sessions.firstAnswer(request.id()) != null)) {
+            return false;
+        }
+        AnswerForecast forecast = new AnswerForecast(state, bytesMax);
+        if (operation instanceof TxnOperation.Txn txn) {
+            TxnBranches.of(txn, compare -> Evaluation.holds(state, compare, state.revision()))
+                    .execute(forecast);
+        } else {
+            operation.accept(forecast);
+        }
+        return forecast.allowance.isExceeded();
+    }
+
+    @Override
+    public long revision() {
+        return state.revision();
+    }
+
+    @Override
+    public Outcome range(TxnOperation.Range range) {
+        long revision = range.revision() > 0 ? range.revision() : revision();
+        return RangeScan.readInCommand(state, range, revision, revision(), allowance);
+    }
+
+    @Override
+    public Outcome put(TxnOperation.Put put) {
+        return previous(put.previousKeyValue(), KeyRange.single(put.key()));
+    }
+
+    @Override
+    public Outcome deleteRange(TxnOperation.DeleteRange deleteRange) {
+        return previous(deleteRange.previousKeyValues(), deleteRange.keys());
+    }
+
+    private Outcome previous(boolean isRequested, KeyRange keys) {
+        return isRequested ? range(TxnOperation.Range.latest(keys)) : new Outcome.Done(revision());
+    }
+}

@@ -1,0 +1,41 @@
+package io.mandate.keyspace.state;
+
+import io.mandate.keyspace.api.AuthState;
+import io.mandate.keyspace.api.Permission;
+import io.mandate.keyspace.api.User;
+import java.util.List;
+import java.util.Map;
+
+/** Bounds the memory of users and roles. */
+final class AuthSize {
+    /** A user with the hash of the password, a role, a grant or a permission, without names and keys. */
+    private static final int ENTRY_BYTES = 160;
+
+    /** The state itself, and a snapshot's record of it, whose buffer doubles as it grows. */
+    private static final int COPIES = 4;
+
+    private AuthSize() {}
+
+    static long heapBytes(AuthState auth) {
+        long bytes = 0;
+        for (Map.Entry<String, User> user : auth.users().entrySet()) {
+            bytes += 2 * ENTRY_BYTES + textBytes(user.getKey());
+            for (String role : user.getValue().roles()) {
+                bytes += ENTRY_BYTES / 2 + textBytes(role);
+            }
+        }
+        for (Map.Entry<String, List<Permission>> role : auth.roles().entrySet()) {
+            bytes += ENTRY_BYTES + textBytes(role.getKey());
+            for (Permission permission : role.getValue()) {
+                long keyBytes = (long) permission.keys().key().size()
+                        + permission.keys().end().size();
+                bytes += ENTRY_BYTES + COPIES * keyBytes;
+            }
+        }
+        return bytes;
+    }
+
+    private static long textBytes(String text) {
+        return (long) COPIES * Character.BYTES * text.length();
+    }
+}

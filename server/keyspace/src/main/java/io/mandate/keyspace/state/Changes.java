@@ -1,0 +1,37 @@
+package io.mandate.keyspace.state;
+
+import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.index.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Reports the changes of a request to listeners. Used by the writer only. */
+final class Changes {
+    private Changes() {}
+
+    /** @param first the position in history of the request's first change; its last one is the last of history */
+    static Applied report(State state, long first, Outcome outcome, List<Applied.LeaseChange> leaseChanges) {
+        long end = state.history.staged();
+        if (end - first > Applied.EVENTS_MAX) {
+            return new Applied(outcome, List.of(), leaseChanges, new Applied.Omitted(putBytes(state, first, end)));
+        }
+        List<Event> events = end == first ? List.of() : new ArrayList<>((int) (end - first));
+        for (long position = first; position < end; position++) {
+            Version change = Objects.requireNonNull(state.history.at(position));
+            events.add(change.toEvent(change.previous()));
+        }
+        return new Applied(outcome, events, leaseChanges);
+    }
+
+    private static long putBytes(State state, long first, long end) {
+        long bytes = 0;
+        for (long position = first; position < end; position++) {
+            Version change = Objects.requireNonNull(state.history.at(position));
+            bytes += change.isTombstone() ? 0 : (long) change.key().length + change.value().length;
+        }
+        return bytes;
+    }
+}

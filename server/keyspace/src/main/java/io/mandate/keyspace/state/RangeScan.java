@@ -1,0 +1,200 @@
+package io.mandate.keyspace.state;
+
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.keyspace.api.TxnOperation.Range.SortOrder;
+import io.mandate.keyspace.api.TxnOperation.Range.SortTarget;
+import io.mandate.keyspace.index.Version;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads one range at one revision. It holds at most twice as many references as its answer has key-values, and stops
+ * when the answer exceeds its {@link Allowance}.
+ *
+ * <p>As in etcd, a limit without a sort order is applied before a sort by a field other than the key: the first
+ * {@code limit + 1} keys are sorted, and the last of them is omitted. With a sort order or a filter, the limit is
+ * applied last.
+ */
+public final class RangeScan {
+    /** The candidates beyond the limit that a sorted range collects at least before it sorts them. */
+    private static final int SORTED_TOGETHER_MIN = 32;
+
+    private final State state;
+    private final TxnOperation.Range range;
+    private final long revision;
+    private final Allowance allowance;
+    private final long limit;
+    private final List<Version> selected = new ArrayList<>(1);
+
+    /** The keys that were visited, and those of them that passed the filters. */
+    private long visited;
+
+    private long passed;
+
+    /** The key at which the limit was reached, and the number of keys visited up to it. */
+    private @Nullable Version last;
+
+    private long visitedToLast;
+
+    /** Of a sorted range: what is not before this version is beyond the limit. */
+    private @Nullable Version worst;
+
+    private RangeScan(State state, TxnOperation.Range range, long revision, Allowance allowance) {
+        this.state = state;
+        this.range = range;
+        this.revision = revision;
+        this.allowance = allowance;
+        this.limit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
+    }
+
+    /**
+     * Reads a range for a client. The outcome is incomplete if the allowance is exceeded.
+     *
+     * @param revision the revision to read at, which is published
+     * @param storeRevision the revision of the outcome
+     */
+    public static Outcome.Ranged read(
+            State state, TxnOperation.Range range, long revision, long storeRevision, Allowance allowance) {
+        return new RangeScan(state, range, revision, allowance).outcome(storeRevision, state.counts);
+    }
+
+    /** As {@link #read}, for a command. Its revision may be undone, so it has no use of {@link RangeCounts}. */
+    static Outcome.Ranged readInCommand(
+            State state, TxnOperation.Range range, long revision, long storeRevision, Allowance allowance) {
+        return new RangeScan(state, range, revision, allowance).outcome(storeRevision, null);
+    }
+
+    private Outcome.Ranged outcome(long storeRevision, @Nullable RangeCounts counts) {
+        boolean visitedAll = !allowance.isExceeded() && !range.countOnly() && select();
+        if (allowance.isExceeded() || !allowance.builds()) {
+            return new Outcome.Ranged(storeRevision, List.of(), 0, false);
+        }
+        long count = visitedAll ? visited : count(counts);
+        return new Outcome.Ranged(storeRevision, new VersionList(selected, range.keysOnly()), count, passed > limit);
+    }
+
+    /** Collects the answer; returns whether that has visited all keys of the range. */
+    private boolean select() {
+        if (range.sortTarget() != SortTarget.KEY) {
+            return selectSorted();
+        }
+        // A step backwards is a search in the index, so it pays only if a limit saves steps.
+        boolean backwards = isDescending() && limit != Long.MAX_VALUE;
+        boolean visitedAll = backwards
+                ? state.index.scanBackwards(range.keys(), revision, this::addInOrder)
+                : state.index.scan(range.keys(), revision, this::addInOrder);
+        if (isDescending() && !backwards) {
+            Collections.reverse(selected);
+        }
+        return visitedAll;
+    }
+
+    private boolean addInOrder(Version version) {
+        visited++;
+        if (!passes(version)) {
+            return true;
+        }
+        if (++passed > limit || !allowance.take(version, range.keysOnly())) {
+            return false;
+        }
+        if (passed == limit) {
+            last = version;
+            visitedToLast = visited;
+        }
+        if (allowance.builds()) {
+            selected.add(version);
+        }
+        return true;
+    }
+
+    /** Equal versions stay in ascending key order, also in a descending sort. */
+    private boolean selectSorted() {
+        Comparator<Version> order = isDescending() ? ascending().reversed() : ascending();
+        boolean limitsFirst = range.sortOrder() == SortOrder.NONE && !hasFilter();
+        boolean visitedAll = state.index.scan(
+                range.keys(), revision, version -> addCandidate(version, order) && !(limitsFirst && passed > limit));
+        if (!allowance.isExceeded()) {
+            keepBest(order);
+            selected.forEach(version -> allowance.take(version, range.keysOnly()));
+        }
+        return visitedAll;
+    }
+
+    private boolean addCandidate(Version version, Comparator<Version> order) {
+        visited++;
+        if (!passes(version)) {
+            return true;
+        }
+        if (++passed <= limit && !allowance.expect(passed)) {
+            return false;
+        }
+        if (worst == null || order.compare(version, worst) < 0) {
+            selected.add(version);
+            if (selected.size() - limit >= Math.max(limit, SORTED_TOGETHER_MIN)) {
+                keepBest(order);
+            }
+        }
+        return true;
+    }
+
+    private void keepBest(Comparator<Version> order) {
+        selected.sort(order);
+        if (selected.size() > limit) {
+            selected.subList((int) limit, selected.size()).clear();
+            worst = selected.get(selected.size() - 1);
+        }
+    }
+
+    /** Counts the range, and remembers the count of the part that the next page will ask for. */
+    private long count(@Nullable RangeCounts counts) {
+        KeyRange keys = range.keys();
+        if (counts == null || keys.isSingle()) {
+            return state.index.count(keys, revision);
+        }
+        if (last == null) {
+            return counts.count(keys, revision, keys, 0);
+        }
+        Bytes lastKey = Bytes.owning(last.key());
+        // Clients continue at the last key or just after it, and backwards with that key as the end.
+        return isDescending()
+                ? counts.count(keys, revision, new KeyRange(keys.key(), lastKey), visitedToLast)
+                : counts.count(keys, revision, new KeyRange(lastKey, keys.end()), visitedToLast - 1);
+    }
+
+    private boolean isDescending() {
+        return range.sortOrder() == SortOrder.DESCENDING;
+    }
+
+    private Comparator<Version> ascending() {
+        return switch (range.sortTarget()) {
+            case KEY -> Comparator.comparing(Version::key, Arrays::compareUnsigned);
+            case VERSION -> Comparator.comparingLong(Version::version);
+            case CREATE_REVISION -> Comparator.comparingLong(Version::createRevision);
+            case MOD_REVISION -> Comparator.comparingLong(Version::modRevision);
+            case VALUE -> Comparator.comparing(Version::value, Arrays::compareUnsigned);
+        };
+    }
+
+    private boolean hasFilter() {
+        return range.minModRevision() != 0
+                || range.maxModRevision() != 0
+                || range.minCreateRevision() != 0
+                || range.maxCreateRevision() != 0;
+    }
+
+    private boolean passes(Version version) {
+        long mod = version.modRevision();
+        long create = version.createRevision();
+        return (range.minModRevision() == 0 || mod >= range.minModRevision())
+                && (range.maxModRevision() == 0 || mod <= range.maxModRevision())
+                && (range.minCreateRevision() == 0 || create >= range.minCreateRevision())
+                && (range.maxCreateRevision() == 0 || create <= range.maxCreateRevision());
+    }
+}

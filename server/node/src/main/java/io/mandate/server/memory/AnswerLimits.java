@@ -1,0 +1,30 @@
+package io.mandate.server.memory;
+
+/**
+ * The bounds of the answers of one group on this node, in bytes. The first two count keys, values and a constant for
+ * each key-value.
+ *
+ * @param readBytesMax the answer to a read, and the events of one revision for a watcher
+ * @param writeBytesMax the answer to a write, which may have to travel from the leader in one message
+ * @param keptBytesMax all answers that are kept for retries
+ */
+public record AnswerLimits(long readBytesMax, int writeBytesMax, int keptBytesMax) {
+    /** An answer up to this size is part of the memory of its call, and is not counted by itself. */
+    public static final int UNCOUNTED_BYTES_MAX = 1 << 10;
+
+    /** Leaves a quarter of the largest message between nodes to the other outcomes of a batch. */
+    private static final int WRITE_BYTES_MAX = 48 << 20;
+
+    private static final int KEPT_BYTES_MAX = 64 << 20;
+
+    /** Kept answers take this part of the share of the data. */
+    private static final int KEPT_PARTS = 16;
+
+    /** Whatever the budget, the largest value fits into any answer, and into an event together with its predecessor. */
+    public static AnswerLimits of(MemoryBudget memory, int groups, int requestBytesMax) {
+        long valueBytes = (long) requestBytesMax + UNCOUNTED_BYTES_MAX;
+        long read = Math.max(memory.answerBytesMax(), 2 * valueBytes);
+        long kept = Math.max(memory.bytes(Share.DATA) / KEPT_PARTS / groups, valueBytes);
+        return new AnswerLimits(read, (int) Math.min(read, WRITE_BYTES_MAX), (int) Math.min(kept, KEPT_BYTES_MAX));
+    }
+}
