@@ -2,6 +2,8 @@ package io.mandate.server.log;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Changes of a log that are written together, with one force. After a crash the log has all of them, none, or the first
@@ -23,6 +25,11 @@ public final class LogBatch {
     }
 
     private final List<Item> items = new ArrayList<>();
+    private final Map<Integer, Payload> notesIfLost = new TreeMap<>();
+
+    Map<Integer, Payload> notesIfLost() {
+        return notesIfLost;
+    }
 
     List<Item> items() {
         return items;
@@ -72,5 +79,15 @@ public final class LogBatch {
     /** Replaces a group's note, of at most {@link SegmentLog#NOTE_BYTES_MAX} bytes, which the log keeps for ever. */
     public LogBatch note(int group, byte[] note) {
         return add(RecordType.NOTE, group, 0, note);
+    }
+
+    /**
+     * Names the note that a group gets if this batch is the last one and is found incomplete. Nobody can then tell
+     * whether the power failed while it was written, or the disk has damaged it after it was acknowledged. The note is
+     * stored away from the batch.
+     */
+    public LogBatch noteIfLost(int group, byte[] note) {
+        notesIfLost.put(group, new Payload(note));
+        return this;
     }
 }

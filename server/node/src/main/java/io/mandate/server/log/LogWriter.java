@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -55,13 +56,47 @@ final class LogWriter {
         if (segments.count() == 0) {
             Segment first = new Segment(1, disk.create(Segment.name(1)));
             segments.add(first);
-            this.active = new SegmentWriter(options.segmentBytes(), disk.checksum(), first, 0);
+            this.active = new SegmentWriter(options, disk.checksum(), first, 0);
             writeHead(first);
         } else {
             Segment newest = segments.all().get(segments.count() - 1);
-            this.active = new SegmentWriter(options.segmentBytes(), disk.checksum(), newest, (int) newest.bytes);
+            this.active = new SegmentWriter(options, disk.checksum(), newest, (int) newest.bytes);
         }
+    }
+
+    /**
+     * Takes over from recovery, which has made all readable records durable.
+     *
+     * @param notes those that the witness of an incomplete last batch has
+     */
+    void resume(Map<Integer, LogBatch.Payload> notes) throws IOException {
+        if (!notes.isEmpty()) {
+            writeNotes(notes);
+        }
+        if (active.segment().slotBytes < Witness.slotBytes(groups.length)) {
+            roll();
+        }
+        // The caller may now acknowledge records that no witness has covered yet.
+        force();
         deleteDead();
+    }
+
+    /**
+     * Until all notes are durable, the latest witness must ask for them, however many of them a crash leaves. So they
+     * go into this segment, even if that makes it longer than the others.
+     */
+    private void writeNotes(Map<Integer, LogBatch.Payload> notes) throws IOException {
+        active.witness(Integer.MAX_VALUE, notes);
+        sync();
+        for (Map.Entry<Integer, LogBatch.Payload> note : notes.entrySet()) {
+            putHere(RecordType.NOTE, note.getKey(), 0, note.getValue());
+        }
+        force(notes);
+    }
+
+    /** Says that the last batch is complete, so that its loss would be damage beyond doubt. Needs no fsync. */
+    void finish() throws IOException {
+        active.witness(active.position(), Map.of());
     }
 
     /** Returns when the batch is on the disk and in the indexes. */
@@ -69,7 +104,7 @@ final class LogWriter {
         for (LogBatch.Item item : batch.items()) {
             put(item.type(), item.group(), item.index(), item.payload());
         }
-        force();
+        force(batch.notesIfLost());
         copyFromOldest();
         deleteDead();
     }
@@ -78,11 +113,24 @@ final class LogWriter {
         if (!active.hasRoom(payload.bytes.length)) {
             roll();
         }
+        putHere(type, group, index, payload);
+    }
+
+    private void putHere(RecordType type, int group, long index, LogBatch.Payload payload) throws IOException {
         long location = active.put(type, group, index, payload.bytes);
         unforced.add(new UnforcedRecord(type, group, index, location, payload));
     }
 
     private void force() throws IOException {
+        force(Map.of());
+    }
+
+    private void force(Map<Integer, LogBatch.Payload> notesIfLost) throws IOException {
+        active.witness(active.position(), notesIfLost);
+        sync();
+    }
+
+    private void sync() throws IOException {
         active.force();
         lock.lock();
         try {
@@ -110,7 +158,7 @@ final class LogWriter {
             case TRUNCATE_SUFFIX -> group.truncateSuffix(record.index(), segments::markDead);
             case RESET -> group.reset(record.index(), segments::markDead);
             case NOTE -> group.note(record.payload().bytes);
-            case SEGMENT, GROUP, SEAL -> throw new AssertionError(record.type());
+            case SEGMENT, GROUP, SEAL, WITNESS -> throw new AssertionError(record.type());
         }
     }
 
@@ -151,11 +199,15 @@ final class LogWriter {
                 RecordType.SEGMENT,
                 Segment.VERSION,
                 segment.sequence,
-                ByteBuffer.allocate(Integer.BYTES).putInt(used.size()).array());
+                ByteBuffer.allocate(2 * Integer.BYTES)
+                        .putInt(used.size())
+                        .putInt(Witness.slotBytes(groups.length))
+                        .array());
+        active.putSlots();
         for (int number : used) {
             active.put(RecordType.GROUP, number, groups[number].first(), groups[number].headPayload());
         }
-        force();
+        sync();
         disk.force();
     }
 

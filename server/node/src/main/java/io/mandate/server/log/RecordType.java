@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 enum RecordType {
     /**
      * The first record of a segment. Index: the segment's sequence number; group: the version of the format; payload:
-     * the number of GROUP records that follow.
+     * the number of GROUP records and, from format 3 on, the size of the two WITNESS slots that come before them.
      */
     SEGMENT(1),
     /**
@@ -26,7 +26,9 @@ enum RecordType {
     /** Replaces the note of a group; payload: the new one. */
     NOTE(8),
     /** The last record of a segment: the next segment exists. Index: its sequence number. */
-    SEAL(9);
+    SEAL(9),
+    /** See {@link Witness}. Index: its serial number. The only record that is overwritten. */
+    WITNESS(10);
 
     private static final RecordType[] BY_CODE = values();
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,10 +13,10 @@ import org.slf4j.LoggerFactory;
  * Replays the segments, in order, into the index of each group.
  *
  * <p>A power loss can leave the last batch unfinished, and a segment whose creation was in progress: both are removed.
- * The following are damage, and refused: a record that cannot be read although a later one was written after it had
- * been forced, a missing segment, a record that does not follow from those before it. Bits that flip within the very
- * last batch are indistinguishable from an unfinished write, and treated as one (Alagappan et al., "Protocol-Aware
- * Recovery for Consensus-Based Storage", FAST 2018, §2).
+ * The following are damage, and refused: a record that cannot be read although a later one, or a {@link Witness}, was
+ * written after it had been forced, a missing segment, a record that does not follow from those before it. Damage to
+ * the very last batch before a crash is indistinguishable from an unfinished write (Alagappan et al., "Protocol-Aware
+ * Recovery for Consensus-Based Storage", FAST 2018): it is cut off too, and its groups get the notes of its witness.
  */
 final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -28,6 +30,11 @@ final class Recovery {
     /** All segments that were opened, including those that are not in {@link #segments}. */
     private final List<Segment> opened = new ArrayList<>();
 
+    /** The latest witness of the segment that was replayed last; null if its format has none. */
+    private @Nullable Witness witness;
+
+    private Map<Integer, LogBatch.Payload> notes = Map.of();
+
     Recovery(LogDisk disk, boolean create, GroupIndex[] groups, Segments segments) {
         this.disk = disk;
         this.create = create;
@@ -39,10 +46,13 @@ final class Recovery {
     /**
      * Replays the log. If there is none and it may be created, there are no segments afterwards. If this throws, all
      * files are closed.
+     *
+     * @return the notes that the caller must write, because the last batch is incomplete
      */
-    void run() throws IOException {
+    Map<Integer, LogBatch.Payload> run() throws IOException {
         try {
             recover();
+            return notes;
         } catch (IOException | RuntimeException failed) {
             for (Segment segment : opened) {
                 segment.file.close();
@@ -98,7 +108,7 @@ final class Recovery {
 
     /** The first segment is durable before any record after its head is written. */
     private static boolean isUnfinishedFirstSegment(Segment segment, SegmentReader reader) throws IOException {
-        return segment.sequence == 1 && reader.at(0) == null && !reader.wasForced(0);
+        return segment.sequence == 1 && !reader.wasForced(0);
     }
 
     private void discard(Segment segment) throws IOException {
@@ -129,12 +139,15 @@ final class Recovery {
         if (head == null
                 || head.type() != RecordType.SEGMENT
                 || head.index() != segment.sequence
-                || head.group() != Segment.VERSION) {
+                || (head.group() != Segment.VERSION && head.group() != Segment.VERSION_WITHOUT_WITNESS)) {
             throw damaged(
                     segment, 0, "the record that begins segment " + segment.sequence + " in format " + Segment.VERSION);
         }
-        int groupCount = ByteBuffer.wrap(reader.payload(0, head)).getInt();
-        int offset = head.bytes();
+        ByteBuffer sizes = ByteBuffer.wrap(reader.payload(0, head));
+        int groupCount = sizes.getInt();
+        segment.slotBytes = head.group() == Segment.VERSION ? sizes.getInt() : 0;
+        witness = segment.slotBytes == 0 ? null : latestWitness(segment, reader);
+        int offset = head.bytes() + Witness.SLOTS * segment.slotBytes;
         for (; groupCount > 0; groupCount--) {
             LogRecord.Header state = reader.at(offset);
             if (state == null || state.type() != RecordType.GROUP) {
@@ -151,6 +164,25 @@ final class Recovery {
         }
         segments.setEnd(segment, offset);
         return header != null;
+    }
+
+    /** A slot that is unreadable is the next one to be written. */
+    private Witness latestWitness(Segment segment, SegmentReader reader) throws IOException {
+        Witness latest = null;
+        for (int slot = 0; slot < Witness.SLOTS; slot++) {
+            int offset = Witness.offset(slot, segment.slotBytes);
+            LogRecord.Header header = reader.at(offset);
+            if (header == null || header.type() != RecordType.WITNESS) {
+                LOG.warn("log-witness-unreadable file={}/{} offset={}", disk, segment.name(), offset);
+            } else if (latest == null || header.index() > latest.serial()) {
+                latest = Witness.read(header, ByteBuffer.wrap(reader.payload(offset, header)));
+            }
+        }
+        if (latest == null) {
+            throw damaged(segment, Witness.offset(0, segment.slotBytes), "a witness in one of its two slots");
+        }
+        segment.nextSerial = latest.serial() + 1;
+        return latest;
     }
 
     /**
@@ -211,7 +243,7 @@ final class Recovery {
             case TRUNCATE_SUFFIX -> group.truncateSuffix(index, segments::markDead);
             case RESET -> group.reset(index, segments::markDead);
             case NOTE -> group.note(reader.payload(offset, header));
-            case SEGMENT, GROUP, SEAL -> throw damaged(segment, offset, "anything but " + header.type() + " here");
+            case SEGMENT, GROUP, SEAL, WITNESS -> throw damaged(segment, offset, "anything but " + header.type() + " here");
         }
     }
 
@@ -221,9 +253,17 @@ final class Recovery {
         if (reader.wasForced(end)) {
             throw damaged(segment, end, "a record: a later write follows");
         }
-        if (reader.hasNonZero(end)) {
+        Witness latest = witness;
+        if (latest != null && latest.provesLoss(end)) {
+            throw damaged(segment, end, "records up to byte " + latest.start() + ", which were on the disk");
+        }
+        boolean inDoubt = latest != null && latest.raisesDoubt(end);
+        if (latest != null && inDoubt) {
+            notes = latest.notes();
+        }
+        if (inDoubt || reader.hasNonZero(end)) {
             LOG.warn(
-                    "log-tail-cut file={}/{} offset={} bytes={} reason=\"the last write was not finished\"",
+                    "log-tail-cut file={}/{} offset={} bytes={} reason=\"the last write is unfinished or damaged\"",
                     disk,
                     segment.name(),
                     end,

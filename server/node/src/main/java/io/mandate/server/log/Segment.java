@@ -2,8 +2,11 @@ package io.mandate.server.log;
 
 /** A file of the log. The fields are guarded by the log's lock. */
 final class Segment {
-    /** The version of the format. */
-    static final int VERSION = 2;
+    /** The version of the format that is written. */
+    static final int VERSION = 3;
+
+    /** The version without a {@link Witness}. Such a segment is read, and sealed when the log is opened. */
+    static final int VERSION_WITHOUT_WITNESS = 2;
 
     private static final int SEAL_BYTES = LogRecord.bytes(0);
     private static final String SUFFIX = ".log";
@@ -17,6 +20,12 @@ final class Segment {
     /** The bytes of entries that may still be read. */
     long liveBytes;
 
+    /** The size of each slot for a {@link Witness}; 0 if there are none. Only the writer uses it. */
+    int slotBytes;
+
+    /** The serial number of the next witness. Only the writer uses it. */
+    long nextSerial;
+
     Segment(long sequence, LogFile file) {
         this.sequence = sequence;
         this.file = file;
@@ -24,7 +33,8 @@ final class Segment {
 
     /** The bytes of a segment's head and seal. */
     static int overheadBytes(int groups) {
-        return LogRecord.bytes(Integer.BYTES)
+        return LogRecord.bytes(2 * Integer.BYTES)
+                + Witness.SLOTS * Witness.slotBytes(groups)
                 + groups * LogRecord.bytes(Long.BYTES + SegmentLog.NOTE_BYTES_MAX)
                 + SEAL_BYTES;
     }

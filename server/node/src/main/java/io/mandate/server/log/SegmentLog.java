@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SegmentLog implements AutoCloseable {
     /** The longest note of a group: every file begins with those of all groups. */
-    public static final int NOTE_BYTES_MAX = 16;
+    public static final int NOTE_BYTES_MAX = 48;
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);
 
@@ -81,11 +82,12 @@ public final class SegmentLog implements AutoCloseable {
         this.groups = new GroupIndex[options.groups()];
         Arrays.setAll(groups, number -> new GroupIndex());
         try {
-            new Recovery(disk, options.create(), groups, segments).run();
+            Map<Integer, LogBatch.Payload> notes = new Recovery(disk, options.create(), groups, segments).run();
             if (segments.count() == 0 && !options.create()) {
                 throw new DamagedLogException("the log in " + disk + " does not exist");
             }
             this.writer = new LogWriter(disk, options, lock, groups, segments);
+            writer.resume(notes);
         } catch (IOException | RuntimeException failed) {
             closeFiles();
             throw failed;
@@ -253,10 +255,22 @@ public final class SegmentLog implements AutoCloseable {
         try {
             if (!closed) {
                 closed = true;
+                if (!writing && failure == null) {
+                    finish();
+                }
                 closeFiles();
             }
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** If this fails, the log is as after {@code kill -9}. */
+    private void finish() {
+        try {
+            writer.finish();
+        } catch (IOException failed) {
+            LOG.warn("log-not-finished directory={} cause=\"{}\"", disk, DiskFault.reason(failed));
         }
     }
 

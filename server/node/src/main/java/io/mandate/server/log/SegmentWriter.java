@@ -2,6 +2,8 @@ package io.mandate.server.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.zip.Checksum;
 
 /**
@@ -22,6 +24,7 @@ final class SegmentWriter {
     private final LogRecord format;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final ByteBuffer zeros = ZEROS.duplicate();
+    private final ByteBuffer slot;
     private Segment segment;
     private int batchStart;
     private int flushed;
@@ -33,8 +36,9 @@ final class SegmentWriter {
      *
      * @param position the offset of the next record; the file ends there
      */
-    SegmentWriter(int segmentBytes, Checksum checksum, Segment segment, int position) {
-        this.segmentBytes = segmentBytes;
+    SegmentWriter(SegmentLogOptions options, Checksum checksum, Segment segment, int position) {
+        this.segmentBytes = options.segmentBytes();
+        this.slot = ByteBuffer.allocate(Witness.slotBytes(options.groups()));
         this.format = new LogRecord(checksum);
         this.segment = segment;
         switchTo(segment, position);
@@ -67,13 +71,9 @@ final class SegmentWriter {
         int offset = position;
         int bytes = LogRecord.bytes(payload.length);
         ensureRemaining(LogRecord.HEADER_BYTES);
-        buffer.putInt(format.checksum(
-                        segment.sequence, offset, type.code, group, index, batchStart, payload, 0, payload.length))
-                .putInt(payload.length)
-                .putInt(type.code)
-                .putInt(group)
-                .putLong(index)
-                .putInt(batchStart);
+        int checksum = format.checksum(
+                segment.sequence, offset, type.code, group, index, batchStart, payload, 0, payload.length);
+        putHeader(buffer, checksum, payload.length, type.code, group, index);
         for (int from = 0; from < payload.length; ) {
             ensureRemaining(1);
             int part = Math.min(buffer.remaining(), payload.length - from);
@@ -97,12 +97,61 @@ final class SegmentWriter {
     private void flush() throws IOException {
         buffer.flip();
         int count = buffer.remaining();
-        segment.file.write(buffer, flushed);
+        if (count > 0) {
+            segment.file.write(buffer, flushed);
+        }
         buffer.clear();
         flushed += count;
     }
 
-    /** Returns when all appended records are on the disk. */
+    /** Appends the slots of a new segment, each with a witness of nothing. */
+    void putSlots() throws IOException {
+        flush();
+        segment.slotBytes = slot.capacity();
+        for (int i = 0; i < Witness.SLOTS; i++) {
+            Arrays.fill(slot.array(), (byte) 0);
+            int offset = fillSlot(0, Map.of());
+            segment.file.write(slot.clear(), offset);
+            position += slot.capacity();
+        }
+        flushed = position;
+    }
+
+    /**
+     * Overwrites the older witness with one of the batch that is being written; it is not durable yet. It follows the
+     * records, so the end of the process alone never leaves a witness of a batch that is incomplete.
+     */
+    void witness(int end, Map<Integer, LogBatch.Payload> notes) throws IOException {
+        flush();
+        if (segment.slotBytes > 0) {
+            int offset = fillSlot(end, notes);
+            segment.file.write(slot, offset);
+        }
+    }
+
+    /** Makes the next witness in {@link #slot}; returns its offset. */
+    private int fillSlot(int end, Map<Integer, LogBatch.Payload> notes) {
+        long serial = segment.nextSerial++;
+        int offset = Witness.offset(serial, segment.slotBytes);
+        Witness.write(end, notes, slot.clear().position(LogRecord.HEADER_BYTES));
+        int length = slot.flip().limit() - LogRecord.HEADER_BYTES;
+        int type = RecordType.WITNESS.code;
+        int checksum = format.checksum(
+                segment.sequence, offset, type, 0, serial, batchStart, slot.array(), LogRecord.HEADER_BYTES, length);
+        putHeader(slot, checksum, length, type, 0, serial).rewind();
+        return offset;
+    }
+
+    private ByteBuffer putHeader(ByteBuffer into, int checksum, int length, int type, int group, long index) {
+        return into.putInt(checksum)
+                .putInt(length)
+                .putInt(type)
+                .putInt(group)
+                .putLong(index)
+                .putInt(batchStart);
+    }
+
+    /** Returns when all appended records, and the witness, are on the disk. */
     void force() throws IOException {
         flush();
         if (position > zeroedEnd) {

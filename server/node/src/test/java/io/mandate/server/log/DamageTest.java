@@ -3,6 +3,7 @@ package io.mandate.server.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.atIndex;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +39,27 @@ class DamageTest {
         }
     }
 
+    /** Leaves a log of one segment as {@code kill -9} does after these batches. */
+    private void writeAndCrash(LogBatch... batches) throws IOException {
+        byte[] crashed;
+        try (SegmentLog log = open(true)) {
+            Stream.of(batches).forEach(log::write);
+            crashed = Files.readAllBytes(file(1));
+        }
+        Files.write(file(1), crashed);
+    }
+
+    private void writeAndCrash(int entries) throws IOException {
+        writeAndCrash(IntStream.rangeClosed(1, entries)
+                .mapToObj(index ->
+                        new LogBatch().append(0, index, List.of(entry(index))).noteIfLost(0, lost(index)))
+                .toArray(LogBatch[]::new));
+    }
+
+    private static byte[] lost(int index) {
+        return ("lost " + index).getBytes(UTF_8);
+    }
+
     private static byte[] entry(long index) {
         byte[] entry = new byte[100];
         Arrays.fill(entry, (byte) index);
@@ -55,7 +78,11 @@ class DamageTest {
 
     /** The offset of a record in a segment of {@link #write}, counted from 0 after the head. */
     private static int offset(int record) {
-        return LogRecord.bytes(4) + record * LogRecord.bytes(100);
+        return slot(1) + Witness.slotBytes(2) + record * LogRecord.bytes(100);
+    }
+
+    private static int slot(int number) {
+        return Witness.offset(number, Witness.slotBytes(2));
     }
 
     private void change(Path file, int offset, byte... bytes) throws IOException {
@@ -93,11 +120,11 @@ class DamageTest {
 
     @Test
     void anUnfinishedLastWriteIsTruncatedAndTheLogContinues() throws IOException {
-        write(3);
+        writeAndCrash(3);
         flip(file(1), offset(2) + 50);
         try (SegmentLog log = open(false)) {
             assertThat(log.lastIndex(0)).isEqualTo(2);
-            assertThat(Files.size(file(1))).isEqualTo(offset(2));
+            assertThat(Files.readAllBytes(file(1))).doesNotContain(entry(3)[0], atIndex(offset(2) + 60));
             log.write(new LogBatch().append(0, 3, List.of(entry(33))));
         }
         try (SegmentLog log = open(false)) {
@@ -108,10 +135,9 @@ class DamageTest {
 
     @Test
     void aLastWriteWhoseFirstSectorsAreMissingIsTruncatedAsAWhole() throws IOException {
-        try (SegmentLog log = open(true)) {
-            log.write(new LogBatch().append(0, 1, List.of(entry(1))));
-            log.write(new LogBatch().append(0, 2, List.of(entry(2), entry(3), entry(4))));
-        }
+        writeAndCrash(
+                new LogBatch().append(0, 1, List.of(entry(1))),
+                new LogBatch().append(0, 2, List.of(entry(2), entry(3), entry(4))));
         change(file(1), offset(1), new byte[LogRecord.bytes(100)]);
         try (SegmentLog log = open(false)) {
             assertThat(log.lastIndex(0)).isEqualTo(1);
@@ -120,12 +146,69 @@ class DamageTest {
 
     @Test
     void aFileThatEndsWithinTheLastRecordIsTruncated() throws IOException {
-        write(3);
+        writeAndCrash(3);
         byte[] content = Files.readAllBytes(file(1));
         Files.write(file(1), Arrays.copyOf(content, offset(2) + 60));
         try (SegmentLog log = open(false)) {
             assertThat(log.lastIndex(0)).isEqualTo(2);
         }
+    }
+
+    @Test
+    void aLastBatchThatIsLostAfterACrashLeavesItsNoteForAllLaterStarts() throws IOException {
+        writeAndCrash(3);
+        change(file(1), offset(2), new byte[LogRecord.bytes(100)]);
+        for (int start = 0; start < 3; start++) {
+            try (SegmentLog log = open(false)) {
+                assertThat(log.lastIndex(0)).isEqualTo(2);
+                assertThat(log.note(0)).isEqualTo(lost(3));
+                assertThat(log.note(1)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void aLastBatchThatIsWholeAfterACrashLeavesNoNoteAndMustStayWhole() throws IOException {
+        writeAndCrash(3);
+        byte[] crashedAgain;
+        try (SegmentLog log = open(false)) {
+            assertThat(log.note(0)).isEmpty();
+            crashedAgain = Files.readAllBytes(file(1));
+        }
+        Files.write(file(1), crashedAgain);
+        flip(file(1), offset(2) + 50);
+        assertRefused(file(1), offset(2), "which were on the disk");
+    }
+
+    @Test
+    void aLastBatchThatIsLostAfterAnOrderlyStopIsRefused() throws IOException {
+        write(3);
+        flip(file(1), offset(2) + 50);
+        assertRefused(file(1), offset(2), "records up to byte " + offset(3));
+    }
+
+    @Test
+    void aTailOfMoreThanTheLastBatchThatIsLostAfterACrashIsRefused() throws IOException {
+        writeAndCrash(10);
+        byte[] intact = Files.readAllBytes(file(1));
+        change(file(1), offset(8), new byte[2 * LogRecord.bytes(100)]);
+        assertRefused(file(1), offset(8), "records up to byte " + offset(9));
+        Files.write(file(1), Arrays.copyOf(intact, offset(8)));
+        assertRefused(file(1), offset(8), "records up to byte " + offset(9));
+    }
+
+    @Test
+    void aDamagedWitnessIsWrittenAnewAndTwoAreRefused() throws IOException {
+        writeAndCrash(3);
+        for (int slot : new int[] {0, 1, 0}) {
+            flip(file(1), slot(slot));
+            try (SegmentLog log = open(false)) {
+                assertThat(log.lastIndex(0)).isEqualTo(3);
+            }
+        }
+        flip(file(1), slot(0));
+        flip(file(1), slot(1));
+        assertRefused(file(1), slot(0), "a witness");
     }
 
     @Test
@@ -236,11 +319,10 @@ class DamageTest {
         write(4);
         byte[] copied = Files.readAllBytes(file(1));
         Files.delete(file(1));
-        try (SegmentLog log = open(true)) {
-            // Its content is a whole log, after the offset at which the last write was not finished.
-            log.write(new LogBatch().append(0, 1, List.of(entry(1))));
-            log.write(new LogBatch().append(0, 2, List.of(Arrays.copyOf(copied, offset(4)))));
-        }
+        // Its content is a whole log, after the offset at which the last write was not finished.
+        writeAndCrash(
+                new LogBatch().append(0, 1, List.of(entry(1))),
+                new LogBatch().append(0, 2, List.of(Arrays.copyOf(copied, offset(4)))));
         flip(file(1), offset(1) + 1);
         try (SegmentLog log = open(false)) {
             assertThat(log.lastIndex(0)).isEqualTo(1);
@@ -267,21 +349,28 @@ class DamageTest {
         write(6);
         byte[] intact = Files.readAllBytes(file(1));
         List<Integer> undetected = new ArrayList<>();
-        for (int at = 0; at < offset(5); at++) {
+        for (int at = 0; at < offset(6); at++) {
             byte[] damaged = intact.clone();
             damaged[at] ^= (byte) (1 << at % 8);
             Files.write(file(1), damaged);
-            try {
-                open(false).close();
+            try (SegmentLog log = open(false)) {
+                assertThat(log.read(0, 6)).hasValue(entry(6));
                 undetected.add(at);
             } catch (DamagedLogException detected) {
                 // as expected
             }
         }
-        assertThat(undetected).allMatch(DamageTest::isPadding);
+        assertThat(undetected).allMatch(at -> isPadding(at) || isInOneOfTwoWitnesses(at));
+    }
+
+    private static boolean isInOneOfTwoWitnesses(int at) {
+        return at >= slot(0) && at < offset(0);
     }
 
     private static boolean isPadding(int at) {
+        if (at < slot(0)) {
+            return at >= LogRecord.HEADER_BYTES + 2 * Integer.BYTES;
+        }
         int offsetInRecord = (at - offset(0)) % LogRecord.bytes(100);
         return at >= offset(0) && offsetInRecord >= LogRecord.HEADER_BYTES + 100;
     }

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 /**
  * A log on a disk whose power fails repeatedly, compared with a model of the acknowledged state. After each start the
  * log must have exactly that state, and of the interrupted call all, none, or the first entries.
+ *
+ * <p>In the end the disk damages the log. It must then be refused, be whole, or lack only a part of the last batch
+ * before a crash, and say so in the notes of that batch's groups.
  */
 final class LogSimulation {
     private static final int GROUPS = 3;
@@ -32,7 +35,19 @@ final class LogSimulation {
      */
     private final Map<Integer, List<Model>> possible = new HashMap<>();
 
+    /** The note that the groups of the latest batch get if it is incomplete. */
+    private long noteIfLost;
+
+    /** The states of each group before the last acknowledged batch, and after each of its changes. */
+    private final Map<Integer, List<Model>> ofLastBatch = new HashMap<>();
+
     private boolean created;
+
+    /** Whether the damaged log was refused. */
+    boolean refused;
+
+    /** Whether the damaged log has lost a part of its last batch. */
+    boolean doubted;
 
     /** The number of power failures during a batch. */
     int cuts;
@@ -77,7 +92,8 @@ final class LogSimulation {
     LogSimulation(long seed, EnumSet<SimulatedDisk.PlantedFault> faults) {
         this.random = new SplittableRandom(seed);
         this.disk = new SimulatedDisk(random.split(), faults);
-        this.options = new SegmentLogOptions(GROUPS, 1024 << random.nextInt(3), 2 + random.nextInt(4), true);
+        int segmentBytes = 4 * Segment.overheadBytes(GROUPS) + 512 * random.nextInt(3);
+        this.options = new SegmentLogOptions(GROUPS, segmentBytes, 2 + random.nextInt(4), true);
     }
 
     /**
@@ -94,11 +110,59 @@ final class LogSimulation {
             }
         }
         disk.run(Long.MAX_VALUE);
-        try (SegmentLog log = open()) {
+        try {
+            SegmentLog log = open();
             check(log);
+            for (int steps = 1 + random.nextInt(4); steps > 0; steps--) {
+                step(log);
+            }
+            if (random.nextInt(4) == 0) {
+                log.close();
+                ofLastBatch.clear();
+            }
+            disk.damage();
+            checkDamaged();
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }
+    }
+
+    private void checkDamaged() throws IOException {
+        try {
+            for (int start = random.nextInt(3); start > 0; start--) {
+                disk.run(random.nextInt(12));
+                try {
+                    open();
+                } catch (SimulatedDisk.PowerCut cut) {
+                    disk.powerFailed();
+                }
+            }
+            disk.run(Long.MAX_VALUE);
+            SegmentLog log = open();
+            doubted = ofLastBatch.keySet().stream().anyMatch(group -> note(log, group) == noteIfLost);
+            if (doubted) {
+                possible.putAll(ofLastBatch);
+                possible.keySet().forEach(group -> requireNoteIfLost(log, group));
+            }
+            check(log);
+        } catch (DamagedLogException damaged) {
+            refused = true;
+        }
+    }
+
+    private void requireNoteIfLost(SegmentLog log, int group) {
+        if (note(log, group) != noteIfLost) {
+            throw new AssertionError("the last batch is incomplete, but the note of group " + group + " hides that");
+        }
+    }
+
+    private static long note(SegmentLog log, int group) {
+        byte[] bytes = log.note(group);
+        return bytes.length == 0 ? 0 : ByteBuffer.wrap(bytes).getLong();
+    }
+
+    private static byte[] bytes(long note) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(note).array();
     }
 
     private SegmentLog open() throws IOException {
@@ -139,8 +203,14 @@ final class LogSimulation {
         for (int changes = 1 + random.nextInt(1 + random.nextInt(6)); changes > 0; changes--) {
             change(batch, random.nextInt(GROUPS));
         }
+        noteIfLost = random.nextLong();
+        possible.keySet().forEach(group -> batch.noteIfLost(group, bytes(noteIfLost)));
+        ofLastBatch.clear();
         log.write(batch);
-        possible.forEach((group, states) -> models.set(group, states.get(states.size() - 1)));
+        possible.forEach((group, states) -> {
+            states.add(0, models.set(group, states.get(states.size() - 1)));
+            ofLastBatch.put(group, states);
+        });
         possible.clear();
         deletions += disk.files() < files ? 1 : 0;
     }
@@ -170,7 +240,7 @@ final class LogSimulation {
             }
             case 5, 6 -> {
                 long note = random.nextLong();
-                batch.note(group, ByteBuffer.allocate(Long.BYTES).putLong(note).array());
+                batch.note(group, bytes(note));
                 states.add(now.noted(note));
             }
             default -> append(batch, group, now, states);
@@ -215,10 +285,12 @@ final class LogSimulation {
             int group = number;
             long first = log.firstIndex(group);
             long last = log.lastIndex(group);
-            byte[] bytes = log.note(group);
-            long note = bytes.length == 0 ? 0 : ByteBuffer.wrap(bytes).getLong();
+            long note = note(log, group);
             List<Model> expected = new ArrayList<>(List.of(models.get(group)));
             expected.addAll(possible.getOrDefault(group, List.of()));
+            if (possible.containsKey(group) && note == noteIfLost) {
+                expected.replaceAll(model -> model.noted(note));
+            }
             // States of a batch can have the same indexes, with other entries.
             Model found = expected.stream()
                     .filter(model -> model.first() == first && model.next() == last + 1 && model.note() == note)
@@ -231,6 +303,7 @@ final class LogSimulation {
             models.set(group, found);
         }
         possible.clear();
+        ofLastBatch.clear();
     }
 
     private static String describe(int group, Model model, SegmentLog log) {

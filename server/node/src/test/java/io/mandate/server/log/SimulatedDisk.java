@@ -29,7 +29,8 @@ final class SimulatedDisk implements LogDisk {
         DIRECTORY_NOT_FORCED,
         CHECKSUM_IGNORED,
         TRUNCATION_NOT_FORCED,
-        RECOVERED_TAIL_NOT_FORCED
+        RECOVERED_TAIL_NOT_FORCED,
+        WITNESS_NOT_WRITTEN
     }
 
     static final class PowerCut extends IOException {
@@ -86,6 +87,36 @@ final class SimulatedDisk implements LogDisk {
         } else {
             map.put(name, content);
         }
+    }
+
+    /**
+     * Damages what is durable, as a disk does by itself: the end of the newest file reads as zeros or is cut off, or a
+     * bit flips near that end, in the head, or anywhere in any file.
+     */
+    void damage() {
+        List<Content> files = List.copyOf(names.values());
+        int kind = random.nextInt(5);
+        Content file = files.get(kind == 4 ? random.nextInt(files.size()) : files.size() - 1);
+        byte[] bytes = file.bytes.clone();
+        int end = bytes.length;
+        while (bytes[end - 1] == 0) {
+            end--;
+        }
+        int nearEnd = end - 1 - random.nextInt(Math.min(end, 4 << random.nextInt(10)));
+        switch (kind) {
+            case 0 -> Arrays.fill(bytes, nearEnd, end, (byte) 0);
+            case 1 -> bytes = Arrays.copyOf(bytes, nearEnd);
+            case 2 -> flip(bytes, nearEnd);
+            case 3 -> flip(bytes, random.nextInt(Math.min(end, 300)));
+            default -> flip(bytes, random.nextInt(end));
+        }
+        file.bytes = bytes;
+        file.durable = bytes;
+        file.changes.clear();
+    }
+
+    private void flip(byte[] bytes, int at) {
+        bytes[at] ^= (byte) (1 << random.nextInt(8));
     }
 
     int files() {
@@ -157,13 +188,16 @@ final class SimulatedDisk implements LogDisk {
         @Override
         public void write(ByteBuffer from, long position) throws IOException {
             byte[] written = new byte[from.remaining()];
-            boolean records = written.length >= LogRecord.HEADER_BYTES && from.getInt(from.position() + 8) != 0;
-            if (records) {
-                onlyTruncation = written.length == LogRecord.bytes(0)
-                        && from.getInt(from.position() + 8) == RecordType.TRUNCATE_SUFFIX.code;
+            int type = written.length >= LogRecord.HEADER_BYTES ? from.getInt(from.position() + 8) : 0;
+            boolean witness = type == RecordType.WITNESS.code;
+            if (type != 0 && !witness) {
+                onlyTruncation = written.length == LogRecord.bytes(0) && type == RecordType.TRUNCATE_SUFFIX.code;
                 wroteSinceOpen = true;
             }
             from.get(written);
+            if (witness && position < bytes.length && faults.contains(PlantedFault.WITNESS_NOT_WRITTEN)) {
+                return;
+            }
             for (int at = 0; at < written.length; at += SECTOR_BYTES) {
                 changes.add(new DiskChange(
                         position + at, Arrays.copyOfRange(written, at, Math.min(written.length, at + SECTOR_BYTES))));
