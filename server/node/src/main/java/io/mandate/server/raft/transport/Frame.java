@@ -43,6 +43,9 @@ final class Frame {
     /** The first frame of a node without an identity, which asks for one. Its response ends the connection. */
     static final byte KIND_JOIN = 8;
 
+    /** From a port: does the process that made this connection still run? It answers with the same frame. Version 3. */
+    static final byte KIND_PRESENT = 9;
+
     /** The call id of a refusal for good: the node was removed from the cluster. */
     static final long REMOVED = 1;
 

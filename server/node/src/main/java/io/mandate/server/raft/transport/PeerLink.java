@@ -302,6 +302,8 @@ final class PeerLink {
                 if (id == Frame.REMOVED) {
                     endpoint.notifyListeners(listener -> listener.removed(reason));
                 }
+            } else if (kind == Frame.KIND_PRESENT && welcomed) {
+                context.writeAndFlush(Frame.begin(context.alloc(), Frame.KIND_PRESENT, 0, 0, 0));
             } else if (establishedChannel == context.channel()) {
                 handleResponse(kind, id, frame);
             } else {

@@ -20,8 +20,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,12 +32,18 @@ import org.slf4j.LoggerFactory;
 /**
  * The port for other nodes. A connection that does not start with the hello of a member of this cluster is rejected
  * with the reason, and closed.
+ *
+ * <p>A member has one connection at a time. A process gives up its connection before it makes another, so if the first
+ * one still answers, the second is from a clone: a process on a copy of the member's disk, which could vote twice.
  */
 final class PeerPort {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
 
     /** How long a connection may take to send its hello. */
     private static final int HELLO_MILLIS_MAX = 5_000;
+
+    /** How long a member's connection may take to show that it is in use, when another one wants its place. */
+    private static final int PRESENT_MILLIS_MAX = 2_000;
 
     /** The most connections, of members and others: a few hundred times what a cluster needs. */
     private static final int CONNECTIONS_MAX = 1_024;
@@ -44,7 +52,7 @@ final class PeerPort {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     /** The connected members' connections. Used on the event loop only. */
-    private final Map<Channel, Long> members = new HashMap<>();
+    private final Map<Channel, RequestReader> members = new HashMap<>();
 
     private @Nullable Channel listening;
 
@@ -112,10 +120,18 @@ final class PeerPort {
      */
     void retain(Set<Long> connectable) {
         members.entrySet().stream()
-                .filter(connection -> !connectable.contains(connection.getValue()))
+                .filter(connection -> !connectable.contains(connection.getValue().member))
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(Channel::close);
+    }
+
+    /** The connections of the same member and disk. Those of an earlier release could not say that they are in use. */
+    private List<Channel> rivalsOf(PeerHello hello) {
+        return members.entrySet().stream()
+                .filter(connection -> connection.getValue().isOf(hello))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private final class RequestReader extends SimpleChannelInboundHandler<ByteBuf> {
@@ -124,6 +140,12 @@ final class PeerPort {
 
         /** The member that is connected, 0 before the handshake. */
         private long member;
+
+        /** Its hello, null before the handshake. */
+        private @Nullable PeerHello accepted;
+
+        /** The answer to the latest {@link Frame#KIND_PRESENT}. */
+        private CompletableFuture<Boolean> present = CompletableFuture.completedFuture(false);
 
         RequestReader(FrameDecoder decoder) {
             this.decoder = decoder;
@@ -158,6 +180,8 @@ final class PeerPort {
                 endpoint.received(member, frame);
             } else if (member != 0 && kind == Frame.KIND_CALL) {
                 endpoint.handleCall(context.channel(), type, id, frame);
+            } else if (member != 0 && kind == Frame.KIND_PRESENT) {
+                present.complete(true);
             } else {
                 throw new TransportException("a frame of kind " + kind + " where none is expected");
             }
@@ -199,7 +223,7 @@ final class PeerPort {
                 PeerHello hello =
                         PeerHello.read(frame, highest, endpoint.hello().versions());
                 requireCertified(context, hello);
-                validate(context, hello);
+                refuseIfClone(context, hello);
             } catch (VersionsApartException apart) {
                 requireCertified(context, null);
                 String reason = String.valueOf(apart.getMessage());
@@ -212,12 +236,55 @@ final class PeerPort {
             }
         }
 
+        private boolean isOf(PeerHello other) {
+            PeerHello own = accepted;
+            return own != null
+                    && own.clusterId() == other.clusterId()
+                    && own.memberId() == other.memberId()
+                    && own.incarnation().equals(other.incarnation())
+                    && own.versions().highest() >= PeerVersions.V3
+                    && endpoint.hello().versions().highest() >= PeerVersions.V3;
+        }
+
+        /** Asks whether a process still uses this connection. Completes on the event loop. */
+        private CompletableFuture<Boolean> isInUse(Channel channel) {
+            if (present.isDone()) {
+                CompletableFuture<Boolean> answer = new CompletableFuture<>();
+                present = answer;
+                channel.eventLoop().schedule(() -> answer.complete(false), PRESENT_MILLIS_MAX, TimeUnit.MILLISECONDS);
+                channel.writeAndFlush(Frame.begin(channel.alloc(), Frame.KIND_PRESENT, 0, 0, 0));
+            }
+            return present;
+        }
+
+        /** This precedes the validation, which takes the other node's word for where the member is. */
+        private void refuseIfClone(ChannelHandlerContext context, PeerHello hello) {
+            context.channel().config().setAutoRead(false);
+            Channel first = rivalsOf(hello).stream().findFirst().orElse(null);
+            RequestReader rival = members.get(first);
+            if (first == null || rival == null) {
+                validate(context, hello);
+                return;
+            }
+            rival.isInUse(first).thenAccept(inUse -> {
+                if (inUse) {
+                    reject(
+                            context,
+                            hello.memberId(),
+                            "member " + Long.toHexString(hello.memberId()) + " is running already, from "
+                                    + first.remoteAddress() + ": this is a second process on a copy of its data"
+                                    + " directory. Stop it; a new member begins with an empty directory");
+                } else {
+                    validate(context, hello);
+                }
+            });
+        }
+
         /**
          * Validation may write to disk, so it does not run on the event loop; nothing is read from the connection
          * meanwhile.
          */
         private void validate(ChannelHandlerContext context, PeerHello hello) {
-            context.channel().config().setAutoRead(false);
             endpoint.validate(hello)
                     .whenComplete((rejection, failure) -> context.executor().execute(() -> {
                         if (failure != null || rejection.isPresent()) {
@@ -226,7 +293,9 @@ final class PeerPort {
                         } else {
                             decoder.handshakeDone();
                             member = hello.memberId();
-                            members.put(context.channel(), member);
+                            accepted = hello;
+                            rivalsOf(hello).forEach(Channel::close);
+                            members.put(context.channel(), this);
                             context.channel().closeFuture().addListener(closed -> members.remove(context.channel()));
                             context.writeAndFlush(Frame.hello(context.alloc(), Frame.KIND_WELCOME, endpoint.hello()));
                             context.channel().config().setAutoRead(true);
@@ -244,6 +313,12 @@ final class PeerPort {
             long id = endpoint.rules().isRemoved(rejected) ? Frame.REMOVED : 0;
             context.writeAndFlush(Frame.text(context.alloc(), Frame.KIND_REFUSED, id, reason))
                     .addListener(ChannelFutureListener.CLOSE);
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            present.complete(false);
+            context.fireChannelInactive();
         }
 
         @Override

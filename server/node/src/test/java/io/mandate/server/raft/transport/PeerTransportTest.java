@@ -120,6 +120,48 @@ class PeerTransportTest {
     }
 
     @Test
+    void aSecondProcessOfOneMemberIsRefusedUntilTheFirstHasEnded() throws Exception {
+        int port = FreePorts.one();
+        transport(CLUSTER, port);
+        PeerHello member = hello(PeerVersions.SUPPORTED, CLUSTER, 7);
+        PeerTransport original = transports.create(member, new OneCluster(CLUSTER), port);
+        BlockingQueue<String> ofOriginal = events(original);
+        original.connect();
+        expect(ofOriginal, "connected");
+
+        PeerTransport clone = transports.create(member, new OneCluster(CLUSTER), port);
+        BlockingQueue<String> ofClone = events(clone);
+        clone.connect();
+        assertThat(ofClone.take()).startsWith("refused: member 7 is running already");
+        assertThat(original.isConnected(port)).isTrue();
+
+        transports.close(original);
+        expect(ofClone, "connected");
+    }
+
+    @Test
+    void aMemberWhoseOldConnectionIsSilentTakesItsPlace() throws Exception {
+        int port = FreePorts.one();
+        transport(CLUSTER, port);
+        PeerHello member = hello(PeerVersions.SUPPORTED, CLUSTER, 7);
+        PeerTransport frozen = transports.create(member, new OneCluster(CLUSTER), port);
+        BlockingQueue<String> ofFrozen = events(frozen);
+        frozen.connect();
+        expect(ofFrozen, "connected");
+        CompletableFuture<Boolean> thawed = new CompletableFuture<>();
+        frozen.endpoint().eventLoop().execute(thawed::join);
+        try {
+            PeerTransport restarted = transports.create(member, new OneCluster(CLUSTER), port);
+            BlockingQueue<String> events = events(restarted);
+            restarted.connect();
+            expect(events, "connected");
+        } finally {
+            thawed.complete(true);
+        }
+        expect(ofFrozen, "refused: member 7 is running already");
+    }
+
+    @Test
     void responsesAreMatchedToTheirCallsInAnyOrder() throws Exception {
         int port = FreePorts.one();
         PeerTransport server = transport(CLUSTER, port);
