@@ -2,13 +2,16 @@ package io.mandate.raft;
 
 import io.mandate.raft.Message.VoteRequest.Purpose;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** A member that asks for votes. */
 final class Candidate implements Role {
     private final Purpose purpose;
     private final long dueNanos;
     private final Map<Long, Boolean> votes = new HashMap<>();
+    private final Set<Long> abstentions = new HashSet<>();
 
     Candidate(Purpose purpose, long dueNanos) {
         this.purpose = purpose;
@@ -33,8 +36,26 @@ final class Candidate implements Role {
         votes.putIfAbsent(member, granted);
     }
 
+    void abstained(long member) {
+        abstentions.add(member);
+    }
+
     boolean hasWon(Configuration configuration) {
-        return configuration.hasMajority(voter -> votes.getOrDefault(voter, false));
+        return configuration.hasMajority(voter -> votes.getOrDefault(voter, false))
+                || (configuration.hasMajority(this::agrees) && isUnopposed(configuration));
+    }
+
+    private boolean agrees(long voter) {
+        return votes.getOrDefault(voter, false) || abstentions.contains(voter);
+    }
+
+    /**
+     * Abstentions count if every voter agrees. A majority has acknowledged each committed entry, and only a minority is
+     * damaged, so one of them still has the entry and would have refused a candidate without it. What the others miss
+     * was never committed (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
+     */
+    private boolean isUnopposed(Configuration configuration) {
+        return configuration.voters().stream().allMatch(this::agrees);
     }
 
     boolean hasLost(Configuration configuration) {

@@ -5,7 +5,7 @@ public record Entry(long index, long term, Content content) {
     /** What an entry takes besides its content: in a message, in the log, and about as much in memory. */
     private static final int OVERHEAD_BYTES = 32;
 
-    Position position() {
+    public Position position() {
         return new Position(index, term);
     }
 

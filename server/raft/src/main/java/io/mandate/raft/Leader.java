@@ -6,6 +6,8 @@ import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
 import io.mandate.raft.Message.CandidacyRequest;
+import io.mandate.raft.Message.RecoveryRequest;
+import io.mandate.raft.Message.RecoveryResponse;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +30,15 @@ final class Leader implements Role {
 
     private final Map<Long, Progress> others = new TreeMap<>();
     private final ReadRounds rounds = new ReadRounds();
+    private final Promises promises;
+    private final Recoveries recoveries;
     private long heartbeatNanos;
     private boolean heartbeat;
     private long transferee = Ballot.NOBODY;
     private long transferUntilNanos;
     private boolean candidacyRequested;
 
-    Leader(RaftCore core, RaftOptions options, RaftLog log, long self, long term) {
+    Leader(RaftCore core, RaftOptions options, RaftLog log, Promises promises, long self, long term) {
         this.core = core;
         this.options = options;
         this.log = log;
@@ -43,6 +47,8 @@ final class Leader implements Role {
         check(log.lastTerm() < term, "term %d begins after an entry of term %d", term, log.lastTerm());
         log.append(term, TermStart.INSTANCE);
         this.firstIndex = log.lastIndex();
+        this.promises = promises;
+        this.recoveries = new Recoveries(log, rounds, others, self, firstIndex);
         this.heartbeatNanos = core.nowNanos();
         updateMembers();
     }
@@ -135,6 +141,29 @@ final class Leader implements Role {
             transferee = Ballot.NOBODY;
         }
         others.values().forEach(Progress::repeatProbe);
+        sharePromises();
+    }
+
+    /** Tells the voters what each member has acknowledged, so that the next leader knows it too. */
+    void sharePromises() {
+        notePromises();
+        promises.share();
+    }
+
+    private void notePromises() {
+        notePromise(self, log.durableIndex());
+        others.forEach((member, progress) -> notePromise(member, progress.acknowledgedIndex()));
+    }
+
+    private void notePromise(long member, long acknowledgedIndex) {
+        if (acknowledgedIndex > 0) {
+            promises.note(member, term, log.positionIfKept(promisedIndex(acknowledgedIndex)));
+        }
+    }
+
+    /** Only what is committed is a promise: a later leader may replace the rest. */
+    private long promisedIndex(long acknowledgedIndex) {
+        return Math.min(acknowledgedIndex, log.committedIndex());
     }
 
     /** Whether it may go on leading: a majority has answered within an election timeout (§6.2). */
@@ -152,6 +181,28 @@ final class Leader implements Role {
         if (progress == null) {
             return; // was removed
         }
+        long countedIndex = progress.countedIndex();
+        replicated(progress, response);
+        progress.heard(response.round(), core.nowNanos());
+        progress.acknowledged(response.matchIndex());
+        if (progress.countedIndex() > countedIndex) {
+            commit();
+        }
+        endRound();
+    }
+
+    void onRecoveryRequest(RecoveryRequest request) {
+        Progress progress = others.get(request.from());
+        if (progress == null) {
+            return;
+        }
+        replicated(progress, request.response());
+        if (recoveries.request(request)) {
+            core.send(new RecoveryResponse(self, request.from(), term, request.nonce(), log.last()));
+        }
+    }
+
+    private void replicated(Progress progress, AppendResponse response) {
         check(
                 response.matchIndex() <= log.lastIndex(),
                 "a member acknowledges entry %d, but the leader's log ends at %d",
@@ -162,15 +213,11 @@ final class Leader implements Role {
                 "a member answers read round %d, but the latest is %d",
                 response.round(),
                 rounds.round());
-        progress.heard(response.round(), core.nowNanos());
-        if (progress.accepted(response)) {
-            if (progress.state() == Progress.State.SNAPSHOT
-                    && progress.matchIndex() >= log.start().index()) {
-                progress.probe(progress.matchIndex() + 1);
-            }
-            commit();
+        if (progress.accepted(response)
+                && progress.state() == Progress.State.SNAPSHOT
+                && progress.matchIndex() >= log.start().index()) {
+            progress.probe(progress.matchIndex() + 1);
         }
-        endRound();
     }
 
     void onAppendRejection(AppendRejection rejection) {
@@ -178,13 +225,11 @@ final class Leader implements Role {
         if (progress == null) {
             return;
         }
-        // A member of an earlier release repeats the round of a request of an earlier term. One that has not begun yet
-        // would confirm reads in advance.
-        long round = rejection.round() <= rounds.round() ? rejection.round() : ReadRounds.NONE;
-        progress.heard(round, core.nowNanos());
+        progress.heard(rounds.confirmedBy(rejection), core.nowNanos());
         if (progress.isCurrent(rejection)) {
-            progress.hasAtMost(rejection.lastPossible().index());
-            progress.probe(nextAfter(rejection.lastPossible()));
+            long nextIndex = nextAfter(rejection.lastPossible());
+            progress.hasAtMost(nextIndex - 1);
+            progress.probe(nextIndex);
         }
         endRound();
     }
@@ -227,7 +272,7 @@ final class Leader implements Role {
             return log.durableIndex();
         }
         Progress progress = others.get(member);
-        return progress == null ? 0 : progress.matchIndex();
+        return progress == null ? 0 : progress.countedIndex();
     }
 
     private void endRound() {
@@ -286,7 +331,7 @@ final class Leader implements Role {
     }
 
     private boolean hasWholeLog(Progress progress) {
-        return progress.matchIndex() == log.lastIndex();
+        return progress.countedIndex() == log.lastIndex();
     }
 
     private boolean sendEntries(long member, Progress progress) {
@@ -329,6 +374,11 @@ final class Leader implements Role {
     }
 
     private void send(long member, Progress progress, Position previous, List<Entry> entries) {
+        if (progress.state() != Progress.State.REPLICATE && (heartbeat || progress.isReady())) {
+            // The member must compare its disk with its promises before this leader fills the gap.
+            notePromises();
+            promises.tell(member);
+        }
         AppendRequest request =
                 new AppendRequest(self, member, term, previous, entries, log.committedIndex(), rounds.round());
         progress.sent(request);

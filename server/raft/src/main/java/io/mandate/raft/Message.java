@@ -35,6 +35,14 @@ public sealed interface Message {
         void onReadResponse(ReadResponse response);
 
         void onCandidacyRequest(CandidacyRequest request);
+
+        void onAbstention(Abstention abstention);
+
+        void onReminder(Reminder reminder);
+
+        void onRecoveryRequest(RecoveryRequest request);
+
+        void onRecoveryResponse(RecoveryResponse response);
     }
 
     /**
@@ -165,6 +173,72 @@ public sealed interface Message {
         @Override
         public void accept(Handler handler) {
             handler.onCandidacyRequest(this);
+        }
+    }
+
+    /**
+     * Takes the place of a granted vote if the candidate may lack an entry that the sender has lost, see
+     * {@link Ballot#doubt}.
+     */
+    record Abstention(long from, long to, long term, boolean preVote) implements Message {
+        @Override
+        public void accept(Handler handler) {
+            handler.onAbstention(this);
+        }
+    }
+
+    /**
+     * Says what a member has had on its disk. It holds in every term, and changes nobody's term by itself.
+     *
+     * @param member the receiver, or a member that the receiver can remind later
+     * @param seenTerm a term in which that member has sent a message
+     * @param acknowledged a committed entry that it has acknowledged, or {@link Position#ZERO}
+     */
+    record Reminder(long from, long to, long term, long member, long seenTerm, Position acknowledged)
+            implements Message {
+        @Override
+        public void accept(Handler handler) {
+            handler.onReminder(this);
+        }
+    }
+
+    /**
+     * Takes the place of an {@link AppendResponse} while the sender {@linkplain Ballot#isRecovering is recovering}. The
+     * leader goes on sending entries, but the response commits none and confirms no read.
+     *
+     * @param nonce tells this recovery from earlier ones
+     */
+    record RecoveryRequest(long nonce, AppendResponse response) implements Message {
+        @Override
+        public long from() {
+            return response.from();
+        }
+
+        @Override
+        public long to() {
+            return response.to();
+        }
+
+        @Override
+        public long term() {
+            return response.term();
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.onRecoveryRequest(this);
+        }
+    }
+
+    /**
+     * Ends a recovery: no vote that the receiver has forgotten can count any more.
+     *
+     * @param last the end of the leader's log, beyond which the receiver has acknowledged nothing that matters
+     */
+    record RecoveryResponse(long from, long to, long term, long nonce, Position last) implements Message {
+        @Override
+        public void accept(Handler handler) {
+            handler.onRecoveryResponse(this);
         }
     }
 }

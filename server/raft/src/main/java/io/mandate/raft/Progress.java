@@ -27,6 +27,9 @@ final class Progress {
     /** Up to which the member's log is durable and equal to the leader's. */
     private long matchIndex;
 
+    /** The most that it has acknowledged in this term, except while it was recovering. It never falls. */
+    private long acknowledgedIndex;
+
     /** The next entry to send. */
     private long nextIndex;
 
@@ -58,6 +61,20 @@ final class Progress {
 
     long matchIndex() {
         return matchIndex;
+    }
+
+    long acknowledgedIndex() {
+        return acknowledgedIndex;
+    }
+
+    /** Up to which the member counts towards a majority. */
+    long countedIndex() {
+        return Math.min(matchIndex, acknowledgedIndex);
+    }
+
+    /** The member vouches for its log up to here. */
+    void acknowledged(long index) {
+        acknowledgedIndex = Math.max(acknowledgedIndex, index);
     }
 
     long nextIndex() {
@@ -108,8 +125,8 @@ final class Progress {
     }
 
     /**
-     * The member's log differs after this index. That is before an entry that it acknowledged only if its disk was
-     * replaced by an older copy: it must get those entries again.
+     * The member's log may differ after this index. That is before an entry that it acknowledged only if its disk has
+     * lost it: it must get those entries again.
      */
     void hasAtMost(long index) {
         matchIndex = Math.min(matchIndex, index);

@@ -2,12 +2,16 @@ package io.mandate.raft;
 
 import static io.mandate.raft.Invariants.check;
 
+import io.mandate.raft.Message.Abstention;
 import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
 import io.mandate.raft.Message.CandidacyRequest;
 import io.mandate.raft.Message.ReadRequest;
 import io.mandate.raft.Message.ReadResponse;
+import io.mandate.raft.Message.RecoveryRequest;
+import io.mandate.raft.Message.RecoveryResponse;
+import io.mandate.raft.Message.Reminder;
 import io.mandate.raft.Message.SnapshotReceived;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteRequest.Purpose;
@@ -35,13 +39,14 @@ import org.jspecify.annotations.Nullable;
  *   pre-vote</td></tr>
  *   <tr><td>Candidate, for a pre-vote</td><td>a majority would vote for it</td><td>Candidate, in the next term</td>
  *   </tr>
- *   <tr><td>Candidate</td><td>a majority has voted for it</td><td>Leader</td></tr>
+ *   <tr><td>Candidate</td><td>a majority has voted for it, or each voter has or abstains</td><td>Leader</td></tr>
  *   <tr><td>Candidate</td><td>a majority has refused</td><td>Follower</td></tr>
  *   <tr><td>Candidate</td><td>no decision within the election timeout</td><td>Candidate, for a pre-vote</td></tr>
  *   <tr><td>Follower</td><td>the leader wants to hand over to it</td><td>Candidate, in the next term</td></tr>
  *   <tr><td>Leader</td><td>no majority heard within the election timeout, or it was removed</td><td>Follower</td></tr>
  *   <tr><td>Leader</td><td>it resigns</td><td>Follower</td></tr>
  *   <tr><td>any</td><td>a message of a later term, or of this term's leader</td><td>Follower</td></tr>
+ *   <tr><td>any</td><td>a proof that its disk has gone back in time</td><td>Follower, until it has recovered</td></tr>
  * </table>
  *
  * A bug that would break Raft's guarantees, here or in another member, ends with an {@link AssertionError}; the caller
@@ -62,6 +67,7 @@ public final class RaftCore {
     private final RandomGenerator random;
     private final RaftLog log;
     private final Reads reads;
+    private final Promises promises;
     private final Message.Handler receiver = new Receiver();
     private long nowNanos;
     private Ballot ballot;
@@ -71,7 +77,10 @@ public final class RaftCore {
     private long hastyUntilNanos;
 
     private boolean wantsCommits;
-    private boolean abstains;
+    private boolean refrains;
+
+    /** That of this process' {@link RecoveryRequest}s, while the ballot says that it is recovering. */
+    private long recoveryNonce;
 
     private long number;
     /** The number of the last {@link Ready} that has a new ballot. */
@@ -107,12 +116,17 @@ public final class RaftCore {
             long nowNanos) {
         this.options = options;
         this.self = self;
-        this.ballot = ballot;
         this.random = random;
         this.nowNanos = nowNanos;
         this.hastyUntilNanos = nowNanos;
         this.log = new RaftLog(snapshot, entries, options.memoryBytesMax());
+        this.ballot = ballot.isSettledBy(log.last()) ? ballot.withDoubt(Position.ZERO) : ballot;
         this.reads = new Reads(random.nextLong(Long.MAX_VALUE / 2), options.heartbeatNanos());
+        this.promises = new Promises(this, log, self);
+        if (ballot.vote() != Ballot.NOBODY) {
+            promises.note(ballot.vote(), ballot.term(), Position.ZERO);
+        }
+        this.recoveryNonce = ballot.isRecovering() ? random.nextLong() : 0;
         this.handedCommittedIndex = log.committedIndex();
         this.role = new Follower(Ballot.NOBODY, electionDelayNanos(), nowNanos);
         standSoon(Ballot.NOBODY);
@@ -139,6 +153,14 @@ public final class RaftCore {
         if (message.to() != self) {
             throw new IllegalArgumentException("member " + self + " got a message to " + message.to());
         }
+        if (message instanceof Reminder) {
+            message.accept(receiver);
+            return;
+        }
+        if (message instanceof VoteRequest) {
+            // The answer can raise the candidate's term or elect it, and then it would be too late.
+            promises.tell(message.from());
+        }
         if (message.term() < ballot.term()) {
             refuse(message);
             return;
@@ -150,6 +172,35 @@ public final class RaftCore {
             follow(message.term(), Ballot.NOBODY);
         }
         message.accept(receiver);
+    }
+
+    /**
+     * An entry that all members have acknowledged, or {@link Position#ZERO}. The caller may store it with its writes,
+     * and {@linkplain #recallAcknowledgedByAll give it back} after a restart, so that an older disk is noticed even then.
+     */
+    public Position acknowledgedByAll() {
+        return promises.ofAll();
+    }
+
+    public void recallAcknowledgedByAll(Position stored) {
+        promises.noteOfAll(stored);
+    }
+
+    /** Whether a reminder proves that this member's disk has gone back in time. */
+    public boolean isRefutedBy(Reminder reminder) {
+        return reminder.member() == self && Promises.isBroken(reminder, ballot, log.last());
+    }
+
+    /**
+     * This member's disk has gone back in time, as another group on it may have found out. The member neither campaigns
+     * nor counts towards a majority until a leader has ended its recovery.
+     */
+    public void beginRecovery() {
+        if (!ballot.isRecovering()) {
+            recoveryNonce = random.nextLong();
+            setDoubt(Ballot.UNBOUNDED);
+            follow(ballot.term(), Ballot.NOBODY);
+        }
     }
 
     /** Proposes a command on the leader. It is committed when it is among {@link #committed}, or never. */
@@ -185,8 +236,8 @@ public final class RaftCore {
     }
 
     /** Whether this member refrains from campaigning, even if its leader asks it to. It still votes. */
-    public void abstain(boolean fromCampaigns) {
-        abstains = fromCampaigns;
+    public void refrainFromCampaigns(boolean refrain) {
+        refrains = refrain;
     }
 
     /** Whether this member leads, and another one waits for entries or a snapshot that the caller must read. */
@@ -243,6 +294,9 @@ public final class RaftCore {
         check(persisted >= persistedNumber, "Ready %d is persisted after Ready %d", persisted, persistedNumber);
         persistedNumber = persisted;
         log.persisted(persisted);
+        if (ballot.hasDoubt() && ballot.isSettledBy(log.positionIfKept(log.durableIndex()))) {
+            setDoubt(Position.ZERO);
+        }
         if (role instanceof Leader leader) {
             leader.commit();
         }
@@ -294,11 +348,15 @@ public final class RaftCore {
             if (!leader.hearsMajority()) {
                 follow(ballot.term(), Ballot.NOBODY);
             }
-        } else if (log.mayStand(self) && !abstains) {
+        } else if (log.mayStand(self) && mayCampaign()) {
             stand(Purpose.PRE_VOTE);
         } else {
             follow(ballot.term(), Ballot.NOBODY);
         }
+    }
+
+    private boolean mayCampaign() {
+        return !refrains && !ballot.isRecovering();
     }
 
     private void sendDue() {
@@ -384,6 +442,11 @@ public final class RaftCore {
         return ballot.term();
     }
 
+    /** The latest term, vote and doubt, durable or not. */
+    public Ballot ballot() {
+        return ballot;
+    }
+
     /** The known leader, or {@link Ballot#NOBODY}. */
     public long leader() {
         return role.leader();
@@ -398,7 +461,7 @@ public final class RaftCore {
     public Status status() {
         Map<Long, Long> matchIndexes = new TreeMap<>();
         if (role instanceof Leader leader) {
-            leader.others().forEach((member, progress) -> matchIndexes.put(member, progress.matchIndex()));
+            leader.others().forEach((member, progress) -> matchIndexes.put(member, progress.countedIndex()));
             matchIndexes.put(self, log.durableIndex());
         }
         return new Status(
@@ -470,10 +533,18 @@ public final class RaftCore {
         ballotChanged = true;
     }
 
+    private void setDoubt(Position doubt) {
+        ballot = ballot.withDoubt(doubt);
+        ballotChanged = true;
+    }
+
     private Follower follow(long term, long leader) {
         check(term >= ballot.term(), "term %d is followed in term %d", term, ballot.term());
+        if (role instanceof Leader deposed) {
+            deposed.sharePromises();
+        }
         if (term > ballot.term()) {
-            setBallot(new Ballot(term, Ballot.NOBODY));
+            setBallot(ballot.with(term, Ballot.NOBODY));
         }
         if (leader != Ballot.NOBODY) {
             hastyUntilNanos = nowNanos;
@@ -488,26 +559,31 @@ public final class RaftCore {
         check(!(role instanceof Leader), "the leader of term %d stands for election", ballot.term());
         check(log.mayStand(self), "a member that is no voter stands for election in term %d", ballot.term());
         if (purpose != Purpose.PRE_VOTE) {
-            setBallot(new Ballot(ballot.term() + 1, self));
+            setBallot(ballot.with(ballot.term() + 1, self));
         }
         Candidate candidate = new Candidate(purpose, nowNanos + electionDelayNanos());
         role = candidate;
         for (long voter : log.configuration().voters()) {
             if (voter != self) {
+                promises.tell(voter);
                 send(new VoteRequest(self, voter, ballot.term(), log.last(), purpose));
             }
         }
-        count(candidate, self, true);
+        if (ballot.vouchesFor(log.last())) {
+            candidate.voted(self, true);
+        } else {
+            candidate.abstained(self);
+        }
+        count(candidate);
     }
 
-    private void count(Candidate candidate, long voter, boolean granted) {
-        candidate.voted(voter, granted);
+    private void count(Candidate candidate) {
         if (candidate.hasWon(log.configuration())) {
             if (candidate.isPreVote()) {
                 stand(Purpose.ELECTION);
             } else {
                 check(ballot.vote() == self, "a member wins term %d without its own vote", ballot.term());
-                role = new Leader(this, options, log, self, ballot.term());
+                role = new Leader(this, options, log, promises, self, ballot.term());
                 reads.leaderChanged();
             }
         } else if (candidate.hasLost(log.configuration())) {
@@ -532,10 +608,15 @@ public final class RaftCore {
             boolean preVote = request.purpose() == Purpose.PRE_VOTE;
             send(new VoteResponse(self, request.from(), ballot.term(), preVote, false));
         } else if (message instanceof AppendRequest request) {
-            // The sender may lead the present term by now, and would take the old round for one of this term's.
+            long round = ReadRounds.confirmedBy(request);
             send(new AppendRejection(
-                    self, request.from(), ballot.term(), request.previous().index(), log.last(), ReadRounds.NONE));
+                    self, request.from(), ballot.term(), request.previous().index(), log.last(), round));
         }
+    }
+
+    /** Whether the leader may count this member's answers. One that is recovering may have voted in a later term. */
+    private boolean mayBeCounted() {
+        return !ballot.isRecovering();
     }
 
     /** Handles the messages of the present term. */
@@ -543,11 +624,14 @@ public final class RaftCore {
         @Override
         public void onVoteRequest(VoteRequest request) {
             boolean preVote = request.purpose() == Purpose.PRE_VOTE;
-            boolean granted = request.last().isUpToDateWith(log.last())
-                    && (preVote ? !hearsLeader() : ballot.allows(request.from()));
+            promises.note(request.from(), request.term(), Position.ZERO);
+            // A member that is recovering does not campaign, so its longer log must not keep the others from winning.
+            Position own = ballot.isRecovering() ? log.position(log.committedIndex()) : log.last();
+            boolean granted =
+                    request.last().isUpToDateWith(own) && (preVote ? !hearsLeader() : ballot.allows(request.from()));
             if (granted && !preVote) {
                 if (ballot.vote() == Ballot.NOBODY) {
-                    setBallot(new Ballot(ballot.term(), request.from()));
+                    setBallot(ballot.with(ballot.term(), request.from()));
                 }
                 check(
                         ballot.vote() == request.from(),
@@ -557,13 +641,26 @@ public final class RaftCore {
                     follow(ballot.term(), Ballot.NOBODY); // gives the candidate time to win
                 }
             }
-            send(new VoteResponse(self, request.from(), ballot.term(), preVote, granted));
+            send(
+                    granted && !ballot.vouchesFor(request.last())
+                            ? new Abstention(self, request.from(), ballot.term(), preVote)
+                            : new VoteResponse(self, request.from(), ballot.term(), preVote, granted));
         }
 
         @Override
         public void onVoteResponse(VoteResponse response) {
+            promises.note(response.from(), response.term(), Position.ZERO);
             if (role instanceof Candidate candidate && candidate.isPreVote() == response.preVote()) {
-                count(candidate, response.from(), response.granted());
+                candidate.voted(response.from(), response.granted());
+                count(candidate);
+            }
+        }
+
+        @Override
+        public void onAbstention(Abstention abstention) {
+            if (role instanceof Candidate candidate && candidate.isPreVote() == abstention.preVote()) {
+                candidate.abstained(abstention.from());
+                count(candidate);
             }
         }
 
@@ -578,7 +675,7 @@ public final class RaftCore {
                         ballot.term(),
                         request.previous().index(),
                         log.lastWithin(request.previous()),
-                        request.round()));
+                        mayBeCounted() ? request.round() : ReadRounds.NONE));
                 return;
             }
             log.merge(request.entries());
@@ -594,15 +691,14 @@ public final class RaftCore {
             }
         }
 
-        private AppendResponse response(AppendRequest request, long matchIndex) {
-            return new AppendResponse(
-                    self,
-                    request.from(),
-                    ballot.term(),
-                    request.previous().index(),
-                    matchIndex,
-                    request.round(),
-                    wantsCommits);
+        private Message response(AppendRequest request, long matchIndex) {
+            return response(request.from(), request.previous().index(), matchIndex, request.round());
+        }
+
+        private Message response(long leader, long requestedIndex, long matchIndex, long round) {
+            AppendResponse response =
+                    new AppendResponse(self, leader, ballot.term(), requestedIndex, matchIndex, round, wantsCommits);
+            return mayBeCounted() ? response : new RecoveryRequest(recoveryNonce, response);
         }
 
         /** The role after a message that only the term's leader sends. */
@@ -643,8 +739,7 @@ public final class RaftCore {
             }
             log.commit(lastIndex);
             follower.verified(lastIndex);
-            durableMessages.add(
-                    new AppendResponse(self, received.from(), ballot.term(), lastIndex, lastIndex, 0, wantsCommits));
+            durableMessages.add(response(received.from(), lastIndex, lastIndex, ReadRounds.NONE));
         }
 
         @Override
@@ -670,8 +765,32 @@ public final class RaftCore {
 
         @Override
         public void onCandidacyRequest(CandidacyRequest request) {
-            if (role.leader() == request.from() && !abstains && log.configuration().isVoter(self)) {
+            if (role.leader() == request.from() && mayCampaign() && log.configuration().isVoter(self)) {
                 stand(Purpose.TRANSFER);
+            }
+        }
+
+        @Override
+        public void onReminder(Reminder reminder) {
+            if (reminder.member() != self) {
+                promises.note(reminder.member(), reminder.seenTerm(), reminder.acknowledged());
+            } else if (isRefutedBy(reminder)) {
+                beginRecovery();
+                follow(Math.max(ballot.term(), reminder.seenTerm()), Ballot.NOBODY);
+            }
+        }
+
+        @Override
+        public void onRecoveryRequest(RecoveryRequest request) {
+            if (role instanceof Leader leader) {
+                leader.onRecoveryRequest(request);
+            }
+        }
+
+        @Override
+        public void onRecoveryResponse(RecoveryResponse response) {
+            if (ballot.isRecovering() && response.nonce() == recoveryNonce) {
+                setDoubt(response.last());
             }
         }
     }

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A member's log: which entries it has, which of them are durable, which are committed. The newest ones are in memory;
@@ -128,6 +129,11 @@ final class RaftLog {
         return new Position(index, terms.termAt(index));
     }
 
+    /** As {@link #position}, but {@link Position#ZERO} for an entry before the log's start. */
+    Position positionIfKept(long index) {
+        return index < start.index() ? Position.ZERO : position(index);
+    }
+
     /** The latest configuration, committed or not (§4.1). */
     Configuration configuration() {
         return configurations.get(configurations.size() - 1).configuration();
@@ -145,8 +151,21 @@ final class RaftLog {
                         && configurations.get(latest - 1).configuration().isVoter(member));
     }
 
+    /** All members that {@linkplain #mayStand may campaign}, some of them twice. */
+    Stream<Long> candidates() {
+        return configurations.stream()
+                .skip(Math.max(0, configurations.size() - 2))
+                .flatMap(entry -> entry.configuration().voters().stream())
+                .filter(this::mayStand);
+    }
+
     boolean isConfigurationCommitted() {
         return configurations.get(configurations.size() - 1).index() <= committedIndex;
+    }
+
+    /** Whether the log has an entry, and is known to have had the same members ever since. */
+    boolean hasSameMembersSince(Position position) {
+        return has(position) && configurations.get(configurations.size() - 1).index() <= position.index();
     }
 
     /** The configuration in force at an entry from the log's start on. */

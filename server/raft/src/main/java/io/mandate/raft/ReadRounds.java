@@ -49,6 +49,27 @@ final class ReadRounds {
         }
     }
 
+    /** Gives the present round a new number, so that an answer with it was sent after this call; returns it. */
+    long skip() {
+        return ++round;
+    }
+
+    /**
+     * The round that the refusal of an earlier term's request confirms: none. Its sender may lead the present term by
+     * now, and would take the old round for one of this term's.
+     */
+    static long confirmedBy(Message.AppendRequest refused) {
+        return NONE;
+    }
+
+    /**
+     * The round that a rejection confirms. A member of an earlier release repeats the round of an earlier term's
+     * request, and one that has not begun yet would confirm reads in advance.
+     */
+    long confirmedBy(Message.AppendRejection rejection) {
+        return rejection.round() <= round ? rejection.round() : NONE;
+    }
+
     /** Ends the present round if a majority has responded to it; {@code answer} gets each member and its ticket. */
     void end(long roundOfMajority, ObjLongConsumer<Long> answer) {
         if (!asked.isEmpty() && isConfirmed(roundOfMajority)) {

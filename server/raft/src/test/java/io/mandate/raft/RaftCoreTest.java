@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
+import io.mandate.raft.Message.RecoveryRequest;
+import io.mandate.raft.Message.RecoveryResponse;
+import io.mandate.raft.Message.Reminder;
 import io.mandate.raft.Message.VoteResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** One core, given messages that no transcript can produce: very late ones, and those of a member with a bug. */
@@ -78,20 +82,22 @@ class RaftCoreTest {
         RaftCore leader = leader();
         leader.resign(List.of(2L, 3L));
         assertThat(leader.leader()).isEqualTo(Ballot.NOBODY);
-        assertThat(turn(leader).get(0).messages()).containsExactly(new Message.CandidacyRequest(1, 3, 3));
+        assertThat(turn(leader).get(0).messages())
+                .filteredOn(message -> !(message instanceof Reminder))
+                .containsExactly(new Message.CandidacyRequest(1, 3, 3));
     }
 
     @Test
-    void aMemberThatAbstainsCampaignsNeitherWhenAskedNorAfterATimeout() {
+    void aMemberThatRefrainsCampaignsNeitherWhenAskedNorAfterATimeout() {
         RaftCore follower = member(3, 1);
         follower.receive(heartbeat(1, 3, 1, 0));
         turn(follower);
-        follower.abstain(true);
+        follower.refrainFromCampaigns(true);
         follower.receive(new Message.CandidacyRequest(1, 3, 1));
         follower.advanceTo(follower.dueNanos());
         assertThat(turn(follower)).isEmpty();
 
-        follower.abstain(false);
+        follower.refrainFromCampaigns(false);
         follower.advanceTo(follower.dueNanos());
         assertThat(turn(follower).get(0).messages()).hasSize(2).hasOnlyElementsOfType(Message.VoteRequest.class);
     }
@@ -124,6 +130,68 @@ class RaftCoreTest {
         leader.receive(new AppendRejection(2, 1, 3, 0, Position.ZERO, 50));
         leader.requestRead();
         assertTheReadWaitsForAnAnswer(leader);
+    }
+
+    private static List<Message> sent(RaftCore core) {
+        return turn(core).stream()
+                .flatMap(ready -> Stream.concat(ready.messages().stream(), ready.durableMessages().stream()))
+                .toList();
+    }
+
+    private static RecoveryRequest recovering(long nonce, long matchIndex, long round) {
+        return new RecoveryRequest(nonce, new AppendResponse(2, 1, 3, 0, matchIndex, round, false));
+    }
+
+    @Test
+    void aMemberThatIsRecoveringCommitsNothingAndConfirmsNoRead() {
+        RaftCore leader = leader();
+        leader.propose(new Text("a"));
+        leader.requestRead();
+        turn(leader);
+        leader.receive(recovering(7, 2, 1));
+        assertThat(turn(leader)).noneMatch(ready -> ready.reads().isPresent());
+        assertThat(leader.status().committedIndex()).isEqualTo(1);
+    }
+
+    /** Member 3 may be a candidate of a later term, with a vote that member 2 has forgotten. */
+    @Test
+    void aRecoveryEndsOnlyWhenEveryVoterHasAnsweredSinceItBegan() {
+        RaftCore leader = leader();
+        leader.receive(recovering(7, 1, 0));
+        turn(leader);
+        leader.receive(new AppendResponse(3, 1, 3, 1, 1, 0, false));
+        leader.receive(recovering(7, 1, 1));
+        assertThat(sent(leader)).doesNotHaveAnyElementsOfTypes(RecoveryResponse.class);
+
+        leader.receive(new AppendResponse(3, 1, 3, 1, 1, 1, false));
+        leader.receive(recovering(7, 1, 1));
+        assertThat(sent(leader)).contains(new RecoveryResponse(1, 2, 3, 7, new Position(1, 3)));
+
+        leader.receive(recovering(8, 1, 1));
+        assertThat(sent(leader)).as("the next recovery").doesNotHaveAnyElementsOfTypes(RecoveryResponse.class);
+    }
+
+    @Test
+    void aMemberThatHasForgottenATermTakesItAndIgnoresTheEndOfAnEarlierRecovery() {
+        RaftCore member = member(2, 3);
+        member.receive(new Reminder(3, 2, 1, 2, 3, Position.ZERO));
+        assertThat(member.ballot().hasDoubt()).isFalse();
+
+        member.receive(new Reminder(3, 2, 1, 2, 4, Position.ZERO));
+        member.receive(new RecoveryResponse(1, 2, 4, 7, Position.ZERO));
+        assertThat(member.ballot()).isEqualTo(new Ballot(4, Ballot.NOBODY, Ballot.UNBOUNDED));
+    }
+
+    @Test
+    void aMemberWhoseOlderDiskHasAnotherEntryInPlaceOfOneThatItAcknowledgedGetsThatAgain() {
+        RaftCore leader = leader();
+        leader.connected(3);
+        turn(leader);
+        leader.receive(new AppendRejection(3, 1, 3, 1, new Position(1, 2), 0));
+        assertThat(sent(leader))
+                .filteredOn(message -> message instanceof AppendRequest && message.to() == 3)
+                .extracting(message -> ((AppendRequest) message).previous())
+                .containsExactly(Position.ZERO);
     }
 
     private static void assertTheReadWaitsForAnAnswer(RaftCore leader) {

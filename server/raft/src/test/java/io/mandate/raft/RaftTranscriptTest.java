@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The core does exactly what the transcripts say. A transcript has comments ({@code #}), commands ({@code >}) and,
  * below each command, what the members then do, with the time in milliseconds: what they send (-&gt;), write and
- * commit. To write the files anew after a deliberate change: {@code mvn -pl server/raft test -Dtest=RaftTranscriptTest
- * -Dtranscripts.rewrite=true}, and read the difference.
+ * commit. Reminders are sent but not shown. To write the files anew after a deliberate change: {@code mvn -pl
+ * server/raft test -Dtest=RaftTranscriptTest -Dtranscripts.rewrite=true}, and read the difference.
  *
  * <pre>
  * voters 1 2 3             a group begins
@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * N reads                  a linearizable read
  * N dies, starts           its process ends, with everything that was not written; it begins again
  * N loses its log          while it is dead, as if its disk was replaced by an old copy
+ * N loses its last entry   while it is dead, by a power failure or by damage
  * N is cut off, is back    it neither receives nor reaches anybody, or does again
  * N adds M, removes M      a voter, on the leader
  * N hands over to M        the leadership
@@ -80,7 +81,13 @@ class RaftTranscriptTest {
                     case "reads" -> member.act(RaftCore::requestRead);
                     case "dies" -> group.kill(member);
                     case "starts" -> group.restart(member);
-                    case "loses" -> member.loseLog();
+                    case "loses" -> {
+                        if (last.equals("log")) {
+                            member.loseLog();
+                        } else {
+                            member.loseLastEntry();
+                        }
+                    }
                     case "is" -> member.cutOff(last.equals("off"));
                     case "adds" ->
                         member.act(

@@ -51,7 +51,7 @@ final class TranscriptGroup {
     }
 
     void send(Message message) {
-        if (!hidesHeartbeats || !isHeartbeat(message)) {
+        if (!(message instanceof Message.Reminder) && !(hidesHeartbeats && isHeartbeat(message))) {
             tell(message.from(), "-> " + message.to() + " " + text(message));
         }
         if (!member(message.from()).isCutOff()) {
@@ -68,7 +68,10 @@ final class TranscriptGroup {
 
     /** A message without what is the same in all: sender and receiver. */
     private static String text(Message message) {
-        return message.toString().replaceFirst("\\[from=\\d+, to=\\d+, ", "[").replace("Snapshot[", "[");
+        return message.toString()
+                .replaceFirst("\\[from=\\d+, to=\\d+, ", "[")
+                .replaceFirst("nonce=-?\\d+, ", "")
+                .replace("Snapshot[", "[");
     }
 
     /** A member dies, and the others notice that its port is closed. */

@@ -1,6 +1,7 @@
 package io.mandate.raft;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -66,6 +67,11 @@ final class TranscriptMember {
         log.clear();
     }
 
+    /** Its last entry is unreadable, and the witness of the log says what it was. */
+    void loseLastEntry() {
+        ballot = ballot.ifLost(Objects.requireNonNull(log.pollLastEntry()).getValue().position());
+    }
+
     void receive(Message message) {
         if (!cutOff) {
             act(running -> running.receive(message));
@@ -120,7 +126,9 @@ final class TranscriptMember {
             log.clear();
         });
         ready.ballot().ifPresent(changed -> {
-            group.tell(id, "writes term " + changed.term() + (changed.vote() == 0 ? "" : ", vote " + changed.vote()));
+            String vote = changed.vote() == 0 ? "" : ", vote " + changed.vote();
+            String doubt = changed.isRecovering() ? ", recovering" : ", doubt " + changed.doubt();
+            group.tell(id, "writes term " + changed.term() + vote + (changed.hasDoubt() ? doubt : ""));
             ballot = changed;
         });
         if (!ready.entries().isEmpty()) {

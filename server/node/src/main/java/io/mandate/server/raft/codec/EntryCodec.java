@@ -3,6 +3,7 @@ package io.mandate.server.raft.codec;
 import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
+import io.mandate.raft.Position;
 import io.mandate.raft.TermStart;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.proposal.RequestBatch;
@@ -25,6 +26,10 @@ public final class EntryCodec {
     private static final byte BATCH = 1;
     private static final byte TERM_START = 2;
     private static final byte CONFIGURATION = 3;
+
+    private static final int POSITION_BYTES = 2 * Long.BYTES;
+    private static final int DOUBT_OFFSET = 2 * Long.BYTES;
+    private static final int ACKNOWLEDGED_OFFSET = DOUBT_OFFSET + POSITION_BYTES;
 
     private EntryCodec() {}
 
@@ -115,16 +120,44 @@ public final class EntryCodec {
         return members;
     }
 
-    /** A group's note in the log: Raft term (8) | vote (8). */
+    /** A group's note in the log that has only a ballot. */
     public static byte[] writeBallot(Ballot ballot) {
-        return ByteBuffer.allocate(2 * Long.BYTES)
+        return writeNote(ballot, Position.ZERO);
+    }
+
+    /**
+     * A group's note in the log. A position is an index (8) and a term (8). Format 2 of the log has neither of the two.
+     *
+     * <pre>
+     *   Raft term (8) | vote (8) | position of the doubt | position that all members have acknowledged
+     * </pre>
+     */
+    public static byte[] writeNote(Ballot ballot, Position acknowledgedByAll) {
+        return ByteBuffer.allocate(ACKNOWLEDGED_OFFSET + POSITION_BYTES)
                 .putLong(ballot.term())
                 .putLong(ballot.vote())
+                .putLong(ballot.doubt().index())
+                .putLong(ballot.doubt().term())
+                .putLong(acknowledgedByAll.index())
+                .putLong(acknowledgedByAll.term())
                 .array();
     }
 
     public static Ballot readBallot(byte[] note) {
         ByteBuffer bytes = ByteBuffer.wrap(note);
-        return note.length == 0 ? Ballot.FIRST : new Ballot(bytes.getLong(), bytes.getLong());
+        return note.length == 0
+                ? Ballot.FIRST
+                : new Ballot(bytes.getLong(), bytes.getLong(), readPosition(note, DOUBT_OFFSET));
+    }
+
+    public static Position readAcknowledgedByAll(byte[] note) {
+        return readPosition(note, ACKNOWLEDGED_OFFSET);
+    }
+
+    private static Position readPosition(byte[] note, int offset) {
+        ByteBuffer bytes = ByteBuffer.wrap(note);
+        return note.length <= offset
+                ? Position.ZERO
+                : new Position(bytes.getLong(offset), bytes.getLong(offset + Long.BYTES));
     }
 }

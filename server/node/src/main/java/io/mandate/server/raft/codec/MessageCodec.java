@@ -2,12 +2,16 @@ package io.mandate.server.raft.codec;
 
 import io.mandate.raft.Entry;
 import io.mandate.raft.Message;
+import io.mandate.raft.Message.Abstention;
 import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
 import io.mandate.raft.Message.CandidacyRequest;
 import io.mandate.raft.Message.ReadRequest;
 import io.mandate.raft.Message.ReadResponse;
+import io.mandate.raft.Message.RecoveryRequest;
+import io.mandate.raft.Message.RecoveryResponse;
+import io.mandate.raft.Message.Reminder;
 import io.mandate.raft.Message.SnapshotReceived;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteResponse;
@@ -36,12 +40,24 @@ public final class MessageCodec {
     private static final int READ_REQUEST = 6;
     private static final int READ_RESPONSE = 7;
     private static final int CANDIDACY_REQUEST = 8;
+    private static final int ABSTENTION = 9;
+    private static final int REMINDER = 10;
+    private static final int RECOVERY_REQUEST = 11;
+    private static final int RECOVERY_RESPONSE = 12;
 
     /** Each is written as its index. */
     private static final List<VoteRequest.Purpose> PURPOSES =
             List.of(VoteRequest.Purpose.PRE_VOTE, VoteRequest.Purpose.ELECTION, VoteRequest.Purpose.TRANSFER);
 
     private MessageCodec() {}
+
+    /** Whether only a peer that speaks {@link PeerVersions#V3} can read a message. */
+    public static boolean needsVersion3(Message message) {
+        return message instanceof Reminder
+                || message instanceof Abstention
+                || message instanceof RecoveryRequest
+                || message instanceof RecoveryResponse;
+    }
 
     public static void write(int group, Message message, ByteBuf out) {
         out.writeShort(group);
@@ -83,8 +99,12 @@ public final class MessageCodec {
 
         @Override
         public void onAppendResponse(AppendResponse response) {
-            begin(APPEND_RESPONSE, response)
-                    .writeLong(response.requestedIndex())
+            begin(APPEND_RESPONSE, response);
+            write(response);
+        }
+
+        private void write(AppendResponse response) {
+            out.writeLong(response.requestedIndex())
                     .writeLong(response.matchIndex())
                     .writeLong(response.round())
                     .writeBoolean(response.wantsCommits());
@@ -116,6 +136,29 @@ public final class MessageCodec {
         public void onCandidacyRequest(CandidacyRequest request) {
             begin(CANDIDACY_REQUEST, request);
         }
+
+        @Override
+        public void onAbstention(Abstention abstention) {
+            begin(ABSTENTION, abstention).writeBoolean(abstention.preVote());
+        }
+
+        @Override
+        public void onReminder(Reminder reminder) {
+            begin(REMINDER, reminder).writeLong(reminder.member()).writeLong(reminder.seenTerm());
+            write(reminder.acknowledged());
+        }
+
+        @Override
+        public void onRecoveryRequest(RecoveryRequest request) {
+            begin(RECOVERY_REQUEST, request).writeLong(request.nonce());
+            write(request.response());
+        }
+
+        @Override
+        public void onRecoveryResponse(RecoveryResponse response) {
+            begin(RECOVERY_RESPONSE, response).writeLong(response.nonce());
+            write(response.last());
+        }
     }
 
     /**
@@ -134,18 +177,25 @@ public final class MessageCodec {
                 }
                 case VOTE_RESPONSE -> new VoteResponse(from, to, term, in.readBoolean(), in.readBoolean());
                 case APPEND_REQUEST -> readAppendRequest(from, to, term, in, versions);
-                case APPEND_RESPONSE ->
-                    new AppendResponse(from, to, term, in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
+                case APPEND_RESPONSE -> readAppendResponse(from, to, term, in);
                 case APPEND_REJECTION ->
                     new AppendRejection(from, to, term, in.readLong(), readPosition(in), in.readLong());
                 case READ_REQUEST -> new ReadRequest(from, to, term, in.readLong());
                 case READ_RESPONSE -> new ReadResponse(from, to, term, in.readLong(), in.readLong());
                 case CANDIDACY_REQUEST -> new CandidacyRequest(from, to, term);
+                case ABSTENTION -> new Abstention(from, to, term, in.readBoolean());
+                case REMINDER -> new Reminder(from, to, term, in.readLong(), in.readLong(), readPosition(in));
+                case RECOVERY_REQUEST -> new RecoveryRequest(in.readLong(), readAppendResponse(from, to, term, in));
+                case RECOVERY_RESPONSE -> new RecoveryResponse(from, to, term, in.readLong(), readPosition(in));
                 default -> throw new TransportException("a message of type " + type);
             };
         } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
             throw new TransportException("a malformed message: " + malformed.getMessage());
         }
+    }
+
+    private static AppendResponse readAppendResponse(long from, long to, long term, ByteBuf in) {
+        return new AppendResponse(from, to, term, in.readLong(), in.readLong(), in.readLong(), in.readBoolean());
     }
 
     private static Position readPosition(ByteBuf in) {

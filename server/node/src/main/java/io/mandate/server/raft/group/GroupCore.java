@@ -1,20 +1,29 @@
 package io.mandate.server.raft.group;
 
+import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
+import io.mandate.raft.Message;
+import io.mandate.raft.Position;
 import io.mandate.raft.RaftCore;
 import io.mandate.server.raft.transport.PeerNetwork;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The {@link RaftCore} of a group, which exists from the group's start on, and what it knows of the group's members.
- * Runs on the node's loop.
+ * It logs when a member may have lost what it acknowledged. Runs on the node's loop.
  */
 public final class GroupCore {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupCore.class);
+
     /** The lag with which a member is in sync: some milliseconds of replication. */
     private static final long LAG_ENTRIES_MAX = 64;
 
@@ -25,6 +34,12 @@ public final class GroupCore {
     /** Null until the group starts, which it does on another thread. */
     private volatile @Nullable RaftCore core;
 
+    /** The nonce of the latest recovery of each other member that was logged. */
+    private final Map<Long, Long> recoveries = new HashMap<>();
+
+    /** Whether the latest ballot says that this member may have lost something. */
+    private boolean inDoubt;
+
     GroupCore(GroupContext context) {
         this.group = context.group();
         this.self = context.self();
@@ -32,7 +47,63 @@ public final class GroupCore {
     }
 
     void start(RaftCore restored) {
+        Ballot ballot = restored.ballot();
+        inDoubt = ballot.hasDoubt();
+        if (inDoubt) {
+            LOG.warn(
+                    "log-in-doubt group={} last={} may-have-had={} effect=\"until it has caught up, this member helps"
+                            + " to elect a leader with less only if all members agree\"",
+                    group,
+                    restored.last(),
+                    ballot.isRecovering() ? "anything" : ballot.doubt());
+        }
         core = restored;
+    }
+
+    /** Whether a reminder proves that this node's disk has gone back in time; logs it if so. */
+    public boolean isRefutedBy(Message.Reminder reminder) {
+        RaftCore raft = get();
+        boolean refuted = raft.isRefutedBy(reminder);
+        if (refuted) {
+            LOG.warn(
+                    "disk-went-back group={} term={} last={} had-term={} had-entry={} proof-from={} effect=\"the data"
+                            + " directory is an older copy: this member does not count until the leader has heard"
+                            + " from all voters\"",
+                    group,
+                    raft.term(),
+                    raft.last(),
+                    reminder.seenTerm(),
+                    reminder.acknowledged(),
+                    Long.toHexString(reminder.from()));
+        }
+        return refuted;
+    }
+
+    /** This node's disk has gone back in time. */
+    public void beginRecovery(long nowNanos) {
+        get().advanceTo(nowNanos);
+        get().beginRecovery();
+    }
+
+    /** Another member says that its disk has gone back in time. */
+    void recoveryRequested(Message.RecoveryRequest request) {
+        recoveries.keySet().retainAll(configuration().members());
+        Long logged = recoveries.put(request.from(), request.nonce());
+        if (logged == null || logged != request.nonce()) {
+            LOG.warn(
+                    "member-went-back group={} member={} effect=\"it has lost what it acknowledged, and does not count"
+                            + " until all voters have answered\"",
+                    group,
+                    Long.toHexString(request.from()));
+        }
+    }
+
+    /** This member has a new ballot. */
+    void changed(Ballot ballot) {
+        if (inDoubt && !ballot.hasDoubt()) {
+            LOG.info("log-complete-again group={} last={}", group, get().last());
+        }
+        inDoubt = ballot.hasDoubt();
     }
 
     RaftCore get() {
@@ -64,13 +135,18 @@ public final class GroupCore {
         List<Long> inOrder = new ArrayList<>(successors);
         Collections.rotate(inOrder, -group); // spreads the groups over them
         raft.advanceTo(nowNanos);
-        raft.abstain(true);
+        raft.refrainFromCampaigns(true);
         raft.resign(inOrder);
     }
 
     /** Campaigns again when there is no leader. */
     public void rejoin() {
-        get().abstain(false);
+        get().refrainFromCampaigns(false);
+    }
+
+    /** An entry that all members are known to have acknowledged, or {@link Position#ZERO}. */
+    public Position acknowledgedByAll() {
+        return get().acknowledgedByAll();
     }
 
     int voters() {

@@ -36,6 +36,15 @@ final class GroupLog {
     /** The last entry that was added to a batch, whether that is on the disk yet or not. */
     private long writtenIndex;
 
+    /** The last ballot that was added to a batch, or else the one on the disk. */
+    private Ballot ballot = Ballot.FIRST;
+
+    /** The latest entry of which the note says that all members have acknowledged it. */
+    private Position acknowledgedByAll = Position.ZERO;
+
+    /** The position of {@link #writtenIndex}, once this process has written something. */
+    private Position written = Position.ZERO;
+
     GroupLog(GroupContext context, GroupSnapshots snapshots) {
         this.context = context;
         this.group = context.group();
@@ -54,6 +63,9 @@ final class GroupLog {
             opened.write(new LogBatch().reset(group, last.index() + 1));
         }
         writtenIndex = opened.lastIndex(group);
+        byte[] note = opened.note(group);
+        ballot = EntryCodec.readBallot(note);
+        acknowledgedByAll = EntryCodec.readAcknowledgedByAll(note);
         log = opened;
         return () -> new LogEntries(opened, group, last.index() + 1, context.versions());
     }
@@ -68,19 +80,26 @@ final class GroupLog {
         return opened == null ? 0 : opened.lastIndex(group);
     }
 
-    /** The term and the vote that are on the disk. */
+    /** The latest term and vote, with what the disk may have lost. */
     Ballot ballot() {
-        return EntryCodec.readBallot(log().note(group));
+        return ballot;
     }
 
-    /** Adds to a batch what {@code ready} wants on the disk. */
-    void addTo(LogBatch batch, Ready ready) {
+    Position acknowledgedByAll() {
+        return acknowledgedByAll;
+    }
+
+    /** Adds to a batch what {@code ready} wants on the disk, and an entry that all members have acknowledged. */
+    void addTo(LogBatch batch, Ready ready, Position acknowledged) {
         ready.restored().ifPresent(snapshot -> {
             snapshots.install(snapshot);
-            writtenIndex = snapshot.last().index();
+            written = snapshot.last();
+            writtenIndex = written.index();
             batch.reset(group, writtenIndex + 1);
         });
-        ready.ballot().ifPresent(ballot -> batch.note(group, EntryCodec.writeBallot(ballot)));
+        if (ready.ballot().isPresent() || !ready.entries().isEmpty()) {
+            note(batch, ready, acknowledged);
+        }
         snapshots.shorten(batch);
         if (!ready.entries().isEmpty()) {
             long firstIndex = ready.entries().get(0).index();
@@ -91,8 +110,26 @@ final class GroupLog {
                     group,
                     firstIndex,
                     ready.entries().stream().map(EntryCodec::write).toList());
-            writtenIndex = firstIndex + ready.entries().size() - 1;
+            written = ready.entries().get(ready.entries().size() - 1).position();
+            writtenIndex = written.index();
         }
+        if (ready.needsDisk()) {
+            noteWhatMayBeLost(batch);
+        }
+    }
+
+    /** What all have acknowledged is not worth an fsync of its own, so it only joins other changes. */
+    private void note(LogBatch batch, Ready ready, Position acknowledged) {
+        boolean advanced = acknowledged.index() > acknowledgedByAll.index();
+        if (advanced || ready.ballot().isPresent()) {
+            ballot = ready.ballot().orElse(ballot);
+            acknowledgedByAll = advanced ? acknowledged : acknowledgedByAll;
+            batch.note(group, EntryCodec.writeNote(ballot, acknowledgedByAll));
+        }
+    }
+
+    private void noteWhatMayBeLost(LogBatch batch) {
+        batch.noteIfLost(group, EntryCodec.writeNote(ballot.ifLost(written), acknowledgedByAll));
     }
 
     /** Reads entries in the background, for a member that is far behind. A damaged entry ends the node, on the loop. */

@@ -128,6 +128,7 @@ public final class RaftGroup {
     public void start(SegmentLog opened, Configuration initial, RandomGenerator random) {
         try {
             RaftCore restored = restore(opened, initial, random);
+            restored.recallAcknowledgedByAll(log.acknowledgedByAll());
             leader.update(restored.term(), NO_LEADER);
             core.start(restored);
         } catch (UnreadableBatchException newer) {
@@ -160,6 +161,9 @@ public final class RaftGroup {
         RaftCore raft = core.get();
         raft.advanceTo(nowNanos);
         raft.receive(message);
+        if (message instanceof Message.RecoveryRequest request) {
+            core.recoveryRequested(request);
+        }
         if (message.from() == raft.leader()) {
             leaderCalls.heard(message.from(), nowNanos);
         }
@@ -207,7 +211,7 @@ public final class RaftGroup {
 
     /** Adds what must be written before {@link #persisted}. */
     public void addTo(LogBatch batch, Ready ready) {
-        log.addTo(batch, ready);
+        log.addTo(batch, ready, core.acknowledgedByAll());
     }
 
     /** What {@link #addTo} has added is on the disk. */
@@ -223,6 +227,9 @@ public final class RaftGroup {
     /** Does the rest of what {@code ready} says, which need not wait for the disk. */
     public void proceed(Ready ready) {
         RaftCore raft = core.get();
+        if (ready.ballot().isPresent()) {
+            core.changed(ready.ballot().get());
+        }
         applier.committed(ready.committedIndex());
         announcer.follow(raft);
         ready.reads().ifPresent(reads::answered);

@@ -7,6 +7,7 @@ import io.mandate.server.meter.Histogram;
 import io.mandate.server.raft.NodeLoop;
 import io.mandate.server.raft.codec.MessageCodec;
 import io.mandate.server.raft.transport.PeerNetwork;
+import io.mandate.server.raft.transport.PeerVersions;
 import io.netty.buffer.ByteBuf;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ final class PeerFrames {
         this.loop = loop;
     }
 
-    /** Adds a group's messages. Those to a member that is not connected are lost, which Raft allows. */
+    /** Adds a group's messages. Those that a member cannot get, or cannot read, are lost, which Raft allows. */
     void add(int group, List<Message> messages) {
         for (Message message : messages) {
             add(group, message);
@@ -46,6 +47,9 @@ final class PeerFrames {
             if (message instanceof AppendRequest) {
                 network.meters().heartbeatFailed();
             }
+            return;
+        }
+        if (MessageCodec.needsVersion3(message) && network.versionWith(member) < PeerVersions.V3) {
             return;
         }
         if (message instanceof AppendRequest request && request.entries().isEmpty()) {

@@ -236,12 +236,21 @@ public final class RaftDriver {
             Message message = MessageCodec.read(from, self, frame, versions);
             if (message instanceof AppendResponse response) {
                 frames.answered(response, nowNanos);
+            } else if (message instanceof Message.Reminder reminder) {
+                tasks.handle(() -> recoverIfRefuted(groups.get(group), reminder, nowNanos));
             }
             if (!detector.isCongested() || replicas.get(group).leads()) {
                 tasks.handle(() -> groups.get(group).receive(message, nowNanos));
             }
         }
         tasks.wake();
+    }
+
+    /** All groups share the disk, so a proof in one that it has gone back in time holds for all. */
+    private void recoverIfRefuted(RaftGroup reminded, Message.Reminder reminder, long nowNanos) {
+        if (reminded.core().isRefutedBy(reminder)) {
+            groups.forEach(group -> group.core().beginRecovery(nowNanos));
+        }
     }
 
     // A turn.

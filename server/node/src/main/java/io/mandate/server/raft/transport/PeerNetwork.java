@@ -39,6 +39,11 @@ public interface PeerNetwork {
      */
     int commonVersion();
 
+    /** As {@link #commonVersion}, for what only this node and one member read. */
+    default int versionWith(long member) {
+        return commonVersion();
+    }
+
     /**
      * Ends the connections with all but these members, and connects to those that are new. Must be called on the event
      * loop.

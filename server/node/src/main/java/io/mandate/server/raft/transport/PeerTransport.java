@@ -131,6 +131,14 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         return common;
     }
 
+    @Override
+    public int versionWith(long member) {
+        PeerVersions own = endpoint.hello().versions();
+        PeerLink link = links.get(member);
+        PeerVersions known = link == null ? null : link.versions();
+        return known == null ? own.lowest() : Math.min(own.highest(), known.highest());
+    }
+
     /** Adds a listener. Calls do not overlap, and are in the order of the events. */
     public void addListener(PeerListener listener) {
         endpoint.addListener(listener);

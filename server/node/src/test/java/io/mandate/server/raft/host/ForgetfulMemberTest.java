@@ -1,0 +1,160 @@
+package io.mandate.server.raft.host;
+
+import static io.mandate.server.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mandate.raft.Position;
+import io.mandate.server.LoggedLines;
+import io.mandate.server.raft.group.GroupCore;
+import io.mandate.server.raft.group.RaftReplica;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members whose disks have lost what they acknowledged. */
+@Tag("integration")
+@Timeout(180)
+class ForgetfulMemberTest {
+    private static final List<Long> MEMBERS = List.of(1L, 2L, 3L);
+    private static final long NO_SNAPSHOTS = 1_000_000;
+
+    @TempDir
+    Path directory;
+
+    private Path dataOf(long member) {
+        return directory.resolve("member-" + member);
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
+    /** Copies the directory of a member that runs, as {@code kill -9} would leave it. */
+    private Path imageOf(TestCluster cluster, long member) throws IOException {
+        Path image = directory.resolve("image");
+        CompletableFuture<Void> resumed = cluster.pause(member);
+        try {
+            copy(dataOf(member), image);
+        } finally {
+            resumed.complete(null);
+        }
+        return image;
+    }
+
+    private void replace(TestCluster cluster, long member, Path image) throws IOException {
+        cluster.wipe(member);
+        copy(image, dataOf(member));
+    }
+
+    /** Flips a bit in the last place of the log that has this text. */
+    private static void damage(Path data, String text) throws IOException {
+        Path segment = data.resolve("log").resolve("0000000000000001.log");
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf(text)] ^= 1;
+        Files.write(segment, bytes);
+    }
+
+    private static long third(long one, long other) {
+        return MEMBERS.stream()
+                .filter(member -> member != one && member != other)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aMemberWhoseLastWriteIsDamagedAfterACrashElectsNoLeaderWithoutItHoweverOftenItStarts() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, 3, NO_SNAPSHOTS).startAll();
+                LoggedLines logged = LoggedLines.of(GroupCore.class)) {
+            long leader = TestCluster.id(cluster.leader());
+            long damaged = TestCluster.id(cluster.follower());
+            long lagging = third(leader, damaged);
+            cluster.stop(lagging);
+            cluster.put(0, "k", "acknowledged");
+            Path crashed = imageOf(cluster, damaged);
+            cluster.stop(damaged);
+            cluster.stop(leader);
+            damage(crashed, "acknowledged");
+            replace(cluster, damaged, crashed);
+
+            cluster.start(damaged, false);
+            cluster.stop(damaged);
+            cluster.start(damaged, false);
+            assertThat(logged.await("WARN log-in-doubt", 2)).hasSize(2);
+            cluster.start(lagging, false);
+            cluster.start(leader, false);
+
+            for (RaftReplica replica : cluster.all()) {
+                assertThat(TestCluster.readWhileLeadersMove(replica, "k")).isEqualTo("acknowledged");
+            }
+            logged.await("INFO log-complete-again", 1);
+            assertThat(logged.all()).noneMatch(line -> line.contains("went-back"));
+        }
+    }
+
+    @Test
+    void aSingleNodeWhoseLastWriteIsTornStartsByItself() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, 1, NO_SNAPSHOTS).startAll()) {
+            cluster.put(0, "k", "whole");
+            cluster.put(0, "k", "torn value");
+            Path crashed = imageOf(cluster, 1);
+            cluster.stop(1);
+            damage(crashed, "torn value");
+            replace(cluster, 1, crashed);
+            assertThat(TestCluster.readWhileLeadersMove(
+                            cluster.start(1, false).replicas().get(0), "k"))
+                    .isEqualTo("whole");
+        }
+    }
+
+    @Test
+    void anOlderDiskIsNoticedAfterAllHaveRestartedAndRecoversInEveryGroup() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, 3, 2, NO_SNAPSHOTS, 1_000).startAll();
+                LoggedLines logged = LoggedLines.of(GroupCore.class)) {
+            long leader = TestCluster.id(cluster.leader());
+            long older = TestCluster.id(cluster.follower());
+            long other = third(leader, older);
+            Path image = imageOf(cluster, older);
+            cluster.put(0, "k", "after the image");
+            long index = cluster.leader().status().appliedIndex();
+            eventually("what all have acknowledged to be known", () -> isAcknowledgedByAll(cluster, other, index));
+            cluster.put(0, "k", "acknowledged");
+            TestCluster.readWhileLeadersMove(cluster.get(other), "k");
+            List.of(older, other, leader).forEach(cluster::stop);
+            replace(cluster, older, image);
+            assertThat(logged.all()).isEmpty();
+
+            cluster.start(older, false);
+            cluster.start(other, false);
+            logged.await("WARN disk-went-back", 1);
+            cluster.start(leader, false);
+
+            for (int group = 0; group < 2; group++) {
+                logged.await("WARN member-went-back group=" + group + " member=" + older, 1);
+                logged.await("INFO log-complete-again group=" + group, 1);
+            }
+            cluster.stop(other);
+            cluster.put(1, "k", "counts again");
+            assertThat(TestCluster.readWhileLeadersMove(cluster.get(older), "k"))
+                    .isEqualTo("acknowledged");
+        }
+    }
+
+    private static boolean isAcknowledgedByAll(TestCluster cluster, long member, long index) {
+        RaftHost host = cluster.host(member);
+        Position known = TestCluster.get(
+                CompletableFuture.supplyAsync(host.group(0).core()::acknowledgedByAll, host.loop()));
+        return known.index() >= index;
+    }
+}
