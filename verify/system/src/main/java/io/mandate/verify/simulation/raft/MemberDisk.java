@@ -3,6 +3,7 @@ package io.mandate.verify.simulation.raft;
 import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
+import io.mandate.raft.Message.Reminder;
 import io.mandate.raft.Position;
 import io.mandate.raft.Ready;
 import io.mandate.raft.Snapshot;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberDisk {
     /** What a disk holds. */
-    private static final class Content {
+    static final class Content {
         Ballot ballot = Ballot.FIRST;
         Snapshot start;
         TreeMap<Long, Entry> entries = new TreeMap<>();
@@ -28,6 +29,28 @@ final class MemberDisk {
 
         Content(Configuration configuration) {
             start = Snapshot.initial(configuration);
+        }
+
+        void become(Content other) {
+            ballot = other.ballot;
+            start = other.start;
+            entries = new TreeMap<>(other.entries);
+            state = other.state;
+        }
+
+        /** The ballot that the witness of the log has for this content. */
+        Ballot witnessed() {
+            return ballot.ifLost(
+                    entries.isEmpty() ? start.last() : entries.lastEntry().getValue().position());
+        }
+
+        /** Whether a reminder names a later term than this has, or a later entry than this has or doubts. */
+        boolean contradicts(Reminder reminder) {
+            Position had = reminder.acknowledged();
+            Position has = witnessed().doubt();
+            return reminder.seenTerm() > ballot.term()
+                    || had.term() > has.term()
+                    || (had.term() == has.term() && had.index() > has.index());
         }
 
         void write(Ready ready, @Nullable StateMachine restoredState) {
@@ -72,16 +95,42 @@ final class MemberDisk {
         durable.write(write.ready(), write.restoredState());
     }
 
-    void crash(RandomGenerator random) {
+    /** @param witnessed whether the witness of the log tells of the writes that are lost */
+    void crash(RandomGenerator random, boolean witnessed) {
         int survivors = random.nextInt(unforced.size() + 1);
         for (int i = 0; i < survivors; i++) {
             force();
         }
+        if (witnessed && !unforced.isEmpty()) {
+            durable.ballot = written.witnessed();
+        }
         unforced.clear();
-        written.ballot = durable.ballot;
-        written.start = durable.start;
-        written.entries = new TreeMap<>(durable.entries);
-        written.state = durable.state;
+        written.become(durable);
+    }
+
+    /** A copy of what is durable. */
+    Content image() {
+        Content image = new Content(Configuration.EMPTY);
+        image.become(durable);
+        return image;
+    }
+
+    /** Goes back to an image while the member is down. */
+    void goBack(Content image) {
+        durable.become(image);
+        written.become(image);
+    }
+
+    /** As {@link #goBack}, but the witness of the log is intact. */
+    void loseTail(Content image) {
+        Ballot witnessed = durable.witnessed();
+        goBack(image);
+        durable.ballot = witnessed;
+        written.ballot = witnessed;
+    }
+
+    boolean contradicts(Reminder reminder) {
+        return durable.contradicts(reminder);
     }
 
     /** A snapshot of the state machine takes the place of the entries before {@code start}. It is forced at once. */

@@ -1,12 +1,16 @@
 package io.mandate.verify.simulation.raft;
 
 import io.mandate.raft.Message;
+import io.mandate.raft.Message.Reminder;
 import io.mandate.verify.simulation.timeline.Timeline;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** Delivers messages late, twice, in another order or not at all. */
@@ -17,12 +21,21 @@ final class Network {
     /** How messages fare. */
     record Weather(double lost, double repeated, long delayNanosMax) {}
 
+    /** Several terms can pass meanwhile. */
+    private static final long VERY_LATE_NANOS_MAX = 3_000_000_000L;
+
     private final Timeline timeline;
     private final RandomGenerator random;
     private final Map<Long, SimulatedMember> members = new HashMap<>();
     private final Set<Link> cut = new HashSet<>();
     private Weather weather;
     private long messages;
+
+    /** For each member, the latest reminder about it from each sender. */
+    private final Map<Long, Map<Long, Reminder>> reminders = new HashMap<>();
+
+    private boolean carriesReminders;
+    private double veryLate;
 
     Network(Timeline timeline, RandomGenerator random, Weather weather) {
         this.timeline = timeline;
@@ -36,6 +49,25 @@ final class Network {
 
     void weather(Weather next) {
         weather = next;
+    }
+
+    /** Without this call all reminders are lost, as between members of different releases. */
+    void carryReminders() {
+        carriesReminders = true;
+    }
+
+    /** This part of the messages arrives once more, very late. */
+    void veryLate(double part) {
+        veryLate = part;
+    }
+
+    /** What the members have said last of one of them, to whichever receiver, as if it was sent to that one. */
+    List<Reminder> latestRemindersOf(long member) {
+        return reminders.getOrDefault(member, Map.of()).values().stream()
+                .filter(said -> said.from() != member)
+                .map(said -> new Reminder(
+                        said.from(), member, said.term(), member, said.seenTerm(), said.acknowledged()))
+                .toList();
     }
 
     void cut(long from, long to) {
@@ -63,6 +95,19 @@ final class Network {
     }
 
     void send(Message message) {
+        if (message instanceof Reminder reminder) {
+            if (!carriesReminders) {
+                return;
+            }
+            reminders
+                    .computeIfAbsent(reminder.member(), first -> new TreeMap<>())
+                    .put(reminder.from(), reminder);
+        }
+        if (veryLate > 0 && random.nextDouble() < veryLate) {
+            timeline.in(
+                    random.nextLong(VERY_LATE_NANOS_MAX),
+                    () -> member(message.to()).receive(message));
+        }
         messages++;
         timeline.tell(message::toString);
         deliver(message, () -> member(message.to()).receive(message));
@@ -74,6 +119,10 @@ final class Network {
     void sendSnapshot(Message.SnapshotReceived received, StateMachine content) {
         timeline.tell(received::toString);
         deliver(received, () -> member(received.to()).receiveSnapshot(received, content));
+    }
+
+    Collection<SimulatedMember> members() {
+        return members.values();
     }
 
     SimulatedMember member(long id) {

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group of members under faults: a network that loses, repeats, delays and cuts; crashes, pauses, slow disks; members
  * that are added and removed. Then everything heals, and the group must make progress.
+ *
+ * <p>In the seeds that end with 0 or 9 some messages are very late, and in those that end with 4 or 9 there are
+ * {@link DiskFaults}.
  */
 public final class RaftSimulation {
     private static final long MILLIS = 1_000_000;
@@ -35,6 +38,8 @@ public final class RaftSimulation {
     private final List<SimulatedMember> members = new ArrayList<>();
     private final long changeNanosMax;
     private final long disturbNanosMax;
+    private final @Nullable DiskFaults diskFaults;
+    private final int votersMin;
     private long changes;
     private boolean healed;
 
@@ -83,6 +88,20 @@ public final class RaftSimulation {
         if (random.nextInt(4) == 0) {
             members.forEach(member -> member.whenElected(this::disturbNewLeader));
         }
+        int digit = Math.floorMod(seed, 10);
+        if (digit == 0 || digit == 9) {
+            network.carryReminders();
+            network.veryLate(random.nextDouble(0.1));
+        }
+        if (digit == 4 || digit == 9) {
+            network.carryReminders();
+            members.forEach(SimulatedMember::useWitness);
+            votersMin = voters == 5 ? 5 : 3;
+            diskFaults = new DiskFaults(timeline, random.split(), network, members, votersMin / 2, this::restart);
+        } else {
+            votersMin = 2;
+            diskFaults = null;
+        }
     }
 
     private SimulatedMember.Conduct conduct() {
@@ -101,10 +120,14 @@ public final class RaftSimulation {
             change();
             read();
             disturb();
+            if (diskFaults != null) {
+                diskFaults.start();
+            }
             timeline.runUntil(FAULTY_NANOS);
             heal();
             timeline.runUntil(FAULTY_NANOS + HEALED_NANOS);
             requireProgress();
+            requireRepair();
             compareLogs();
         } catch (Violation found) {
             violation = "at " + timeline.nowNanos() / MILLIS + " ms: " + found.getMessage();
@@ -197,7 +220,7 @@ public final class RaftSimulation {
         if (random.nextInt(3) == 0 && voters.size() > 2) {
             voters.remove(0); // the second change at once, which is refused
         }
-        if (voters.size() >= 2) {
+        if (voters.size() >= votersMin) {
             core.changeMembers(new Configuration(voters, learners));
         }
     }
@@ -206,6 +229,10 @@ public final class RaftSimulation {
         healed = true;
         network.healAll();
         network.weather(FAIR);
+        network.veryLate(0);
+        if (diskFaults != null) {
+            diskFaults.stop();
+        }
         for (SimulatedMember member : members) {
             member.conduct(QUICK);
             member.pause(0);
@@ -222,6 +249,18 @@ public final class RaftSimulation {
         if (witness.acknowledgedIndex() <= healedIndex) {
             throw new Violation("Progress", "nothing was committed after everything had healed: " + members);
         }
+    }
+
+    private void requireRepair() {
+        members.stream()
+                .filter(SimulatedMember::leads)
+                .flatMap(leader -> leader.knownMembers().stream())
+                .map(network::member)
+                .filter(member -> !member.isWhole())
+                .findFirst()
+                .ifPresent(member -> {
+                    throw new Violation("Repair", "after everything has healed, this is still in doubt: " + member);
+                });
     }
 
     private void compareLogs() {

@@ -71,7 +71,23 @@ final class SimulatedMember {
     private final List<Ready> waitingWrites = new ArrayList<>();
     private boolean forcing;
     private long ledTerm;
+
+    /** Those that have been voters all through that term. */
+    private final Set<Long> constantVoters = new HashSet<>();
+
     private Consumer<RaftCore> elected = leader -> {};
+
+    /** It outlives every crash and damage, so it can be far ahead of the log. */
+    private Position acknowledgedByAll = Position.ZERO;
+
+    private boolean hasWitness;
+    private boolean wasDamaged;
+
+    /** What proves that its disk has gone back to an image, the last time that it did. */
+    private Message.@Nullable Reminder proof;
+
+    /** The terms that the members had on their disks then, but for those that have gone back since. */
+    private final Map<Long, Long> termsWhenGoneBack = new HashMap<>();
 
     SimulatedMember(
             long id,
@@ -117,10 +133,60 @@ final class SimulatedMember {
         elected = action;
     }
 
+    /** From now on a crash may leave a witness of the writes that it loses. */
+    void useWitness() {
+        hasWitness = true;
+    }
+
+    /** Its disk loses all writes since an image, but not the witness of the last one. It must be down. */
+    void loseTail(MemberDisk.Content image) {
+        timeline.tell(() -> "member " + id + " loses the tail of its log");
+        wasDamaged = true;
+        disk.loseTail(image);
+    }
+
+    /** Its disk goes back to an image. It must be down, and gets the proof whenever it starts. */
+    void goBack(MemberDisk.Content image, Message.Reminder reminder) {
+        timeline.tell(() -> "member " + id + " goes back to an older image");
+        for (SimulatedMember other : network.members()) {
+            termsWhenGoneBack.put(other.id, other.disk.ballot().term());
+            other.termsWhenGoneBack.remove(id);
+        }
+        wasDamaged = true;
+        proof = reminder;
+        disk.goBack(image);
+    }
+
+    /** Whether it runs, and has made up for all that its disk may have lost. */
+    boolean isWhole() {
+        RaftCore running = core;
+        Message.Reminder reminder = proof;
+        return running != null
+                && !running.ballot().hasDoubt()
+                && !disk.ballot().isRecovering()
+                && (reminder == null || !disk.contradicts(reminder));
+    }
+
+    boolean leads() {
+        RaftCore running = core;
+        return running != null && running.leader() == id;
+    }
+
+    /** The members in the latest configuration that it has; none if it is down. */
+    List<Long> knownMembers() {
+        RaftCore running = core;
+        return running == null ? List.of() : running.configuration().members();
+    }
+
     void start() {
         timeline.tell(() -> "member " + id + " starts with " + disk.ballot());
         state = disk.state();
         core = new RaftCore(options, id, disk.ballot(), disk.start(), disk.entries(), random, timeline.nowNanos());
+        core.recallAcknowledgedByAll(acknowledgedByAll);
+        Message.Reminder reminder = proof;
+        if (reminder != null) {
+            core.receive(reminder);
+        }
         wakeUp();
     }
 
@@ -136,7 +202,7 @@ final class SimulatedMember {
         receivedSnapshots.clear();
         waitingWrites.clear();
         forcing = false;
-        disk.crash(random);
+        disk.crash(random, hasWitness && random.nextBoolean());
     }
 
     void pause(long nanos) {
@@ -168,7 +234,35 @@ final class SimulatedMember {
     }
 
     void receive(Message message) {
-        post(running -> running.receive(message));
+        post(running -> {
+            if (message instanceof Message.AppendRequest request) {
+                witness.requested(request.from(), request.term());
+            }
+            boolean wasRecovering = running.ballot().isRecovering();
+            running.receive(message);
+            if (wasRecovering && !running.ballot().isRecovering()) {
+                requireNoForgottenVote(network.member(message.from()), message.term());
+            }
+            if (proof == null && running.ballot().isRecovering()) {
+                throw new Violation("No False Alarm", "member " + id + " holds that it has gone back: " + message);
+            }
+        });
+    }
+
+    /** A leader has ended the recovery: none of its voters may count a vote that this member gave in a later term. */
+    private void requireNoForgottenVote(SimulatedMember leader, long term) {
+        termsWhenGoneBack.forEach((member, later) -> {
+            if (later > term && leader.hasAlwaysHadVoter(member, term)) {
+                throw new Violation(
+                        "Forgotten Vote",
+                        "member " + id + " counts in term " + term + ", though member " + member + " had term " + later);
+            }
+        });
+    }
+
+    /** Whether this member has led a term, and another has been a voter all through it. */
+    private boolean hasAlwaysHadVoter(long member, long term) {
+        return term == ledTerm && constantVoters.contains(member);
     }
 
     void receiveSnapshot(Message.SnapshotReceived received, StateMachine content) {
@@ -215,6 +309,10 @@ final class SimulatedMember {
             ledTerm = status.term();
             timeline.tell(() -> "member " + id + " leads: " + status);
             witness.elected(disk, id, ledTerm);
+            constantVoters.clear();
+            constantVoters.addAll(status.configuration().voters());
+        } else if (status.leader() == id) {
+            constantVoters.retainAll(status.configuration().voters());
         }
         if (state.index() - disk.start().last().index() > conduct.entriesPerSnapshot()) {
             takeSnapshot(running);
@@ -249,8 +347,9 @@ final class SimulatedMember {
     }
 
     private void send(RaftCore running, Message message) {
-        if (message instanceof Message.CandidacyRequest request && running.leader() == id) {
-            witness.handedOver(disk, request.to(), network.member(request.to()).disk());
+        SimulatedMember receiver = network.member(message.to());
+        if (message instanceof Message.CandidacyRequest && running.leader() == id && !receiver.wasDamaged) {
+            witness.handedOver(disk, receiver.id, receiver.disk);
         }
         network.send(message);
     }
@@ -280,6 +379,9 @@ final class SimulatedMember {
             witness.appended(id, disk.lastIndex(), ready.entries().get(0));
         }
         disk.write(ready, ready.restored().isPresent() ? state : null);
+        if (running.acknowledgedByAll().index() > acknowledgedByAll.index()) {
+            acknowledgedByAll = running.acknowledgedByAll();
+        }
         waitingWrites.add(ready);
         if (!forcing) {
             force();

@@ -14,9 +14,15 @@ final class Witness {
 
     private record Election(long member, long nanos) {}
 
+    private record Leadership(long member, long term) {}
+
     private final Timeline timeline;
     private final Map<Long, Applied> applied = new HashMap<>();
     private final TreeMap<Long, Election> elections = new TreeMap<>();
+
+    /** When the last request of a leader and a term has arrived at any member. */
+    private final Map<Leadership, Long> requestNanos = new HashMap<>();
+
     private long acknowledgedIndex;
     private long appliedIndex;
 
@@ -108,8 +114,17 @@ final class Witness {
         }
     }
 
-    /** A member holds that it led in {@code term} after {@code sinceNanos}. */
+    /** A member has got a request of a leader. */
+    void requested(long leader, long term) {
+        requestNanos.put(new Leadership(leader, term), timeline.nowNanos());
+    }
+
+    /** A member holds that it led in {@code term} after {@code sinceNanos}. It is never the only voter. */
     void proved(long member, long term, long sinceNanos) {
+        if (requestNanos.getOrDefault(new Leadership(member, term), -1L) < sinceNanos) {
+            throw new Violation(
+                    "Proof of Leadership", "member " + member + " proved term " + term + " without asking anybody");
+        }
         elections.tailMap(term, false).forEach((later, election) -> {
             if (election.nanos() < sinceNanos) {
                 throw new Violation(

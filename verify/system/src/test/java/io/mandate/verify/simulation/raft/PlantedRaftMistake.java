@@ -1,6 +1,7 @@
 package io.mandate.verify.simulation.raft;
 
 import io.mandate.raft.Configuration;
+import io.mandate.raft.Message;
 import io.mandate.verify.simulation.Mistakes.AlwaysTrue;
 import io.mandate.verify.simulation.MutatedSimulation;
 import java.util.List;
@@ -29,6 +30,16 @@ enum PlantedRaftMistake {
     CHANGE_BEFORE_THE_FIRST_COMMIT(367, "Leader", "mayChangeMembers", AlwaysTrue.class, "Leader Completeness"),
     TRANSFER_TO_ONE_THAT_LAGS(3, "Leader", "hasWholeLog", AlwaysTrue.class, "Leadership Transfer"),
 
+    ROUND_OF_AN_EARLIER_TERM_CONFIRMED(50, "ReadRounds", "confirmedBy", RoundRepeated.class, "Proof of Leadership"),
+    VOTE_DESPITE_A_LOST_TAIL(19, "Ballot", "vouchesFor", AlwaysTrue.class, "Leader Completeness"),
+    DOUBT_ENDED_TOO_EARLY(14, "Ballot", "isSettledBy", AlwaysTrue.class, "Leader Completeness"),
+    ABSTENTIONS_ALWAYS_COUNTED(19, "Candidate", "isUnopposed", AlwaysTrue.class, "Leader Completeness"),
+    ABSTENTIONS_NEVER_COUNTED(134, "Candidate", "isUnopposed", AlwaysFalse.class, "Progress"),
+    OLDER_DISK_NOT_NOTICED(4, "Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
+    UNCOMMITTED_ENTRY_TAKEN_FOR_A_PROMISE(219, "Leader", "promisedIndex", Acknowledged.class, "No False Alarm"),
+    COUNTED_WHILE_RECOVERING(4, "RaftCore", "mayBeCounted", AlwaysTrue.class, "Repair|Leader Completeness"),
+    RECOVERY_WITHOUT_ALL_VOTERS(224, "Recoveries", "haveAllFollowedIn", AlwaysTrue.class, "Forgotten Vote"),
+
     /** Rare: it takes the events of the thesis' figure 3.7. */
     OLDER_TERM_COMMITTED_BY_COUNTING(306, "Leader", "isOfThisTerm", AlwaysTrue.class, "Leader Completeness");
 
@@ -55,6 +66,39 @@ enum PlantedRaftMistake {
 
     MutatedSimulation simulation() {
         return new MutatedSimulation(RaftSimulation.class, type, method, advice);
+    }
+
+    static final class AlwaysFalse {
+        private AlwaysFalse() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.Return(readOnly = false) boolean agrees) {
+            agrees = false;
+        }
+    }
+
+    /** A refusal repeats the round of its request, and the leader believes it. */
+    static final class RoundRepeated {
+        private RoundRepeated() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.Argument(0) Message message, @Advice.Return(readOnly = false) long round) {
+            round = message instanceof Message.AppendRequest request
+                    ? request.round()
+                    : ((Message.AppendRejection) message).round();
+        }
+    }
+
+    static final class Acknowledged {
+        private Acknowledged() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.Argument(0) long acknowledgedIndex, @Advice.Return(readOnly = false) long result) {
+            result = acknowledgedIndex;
+        }
     }
 
     static final class LastIndex {
