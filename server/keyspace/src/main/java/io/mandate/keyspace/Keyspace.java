@@ -12,6 +12,7 @@ import io.mandate.keyspace.api.HistoryPage;
 import io.mandate.keyspace.api.HistoryQuery;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyspaceLimits;
+import io.mandate.keyspace.api.KeyspaceReleasedException;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Member;
@@ -48,10 +49,11 @@ public final class Keyspace {
     private final Applier applier;
     private final Trimmer trimmer;
     private final Reader reader;
+    private final boolean released;
 
     /** Creates an empty keyspace. */
     public Keyspace(KeyspaceLimits limits) {
-        this(new State(limits));
+        this(new State(limits), false);
     }
 
     /**
@@ -61,10 +63,11 @@ public final class Keyspace {
      * @throws MalformedDataException if the snapshot is incomplete
      */
     public static Keyspace restore(KeyspaceSnapshotReader reader) {
-        return new Keyspace(reader.finish());
+        return new Keyspace(reader.finish(), false);
     }
 
-    private Keyspace(State state) {
+    private Keyspace(State state, boolean released) {
+        this.released = released;
         this.state = state;
         this.applier = new Applier(state);
         this.trimmer = new Trimmer(state);
@@ -100,6 +103,7 @@ public final class Keyspace {
      * read, the outcome takes at most a 20th of its size.
      */
     public Outcome range(TxnOperation.Range range, long answerBytesMax) {
+        requireContent();
         return reader.range(range, answerBytesMax);
     }
 
@@ -118,6 +122,7 @@ public final class Keyspace {
         if (!txn.isReadOnly()) {
             throw new IllegalArgumentException("a transaction that is not read-only must be applied");
         }
+        requireContent();
         return reader.txn(txn, answerBytesMax);
     }
 
@@ -146,6 +151,7 @@ public final class Keyspace {
         if (eventsMax < 1) {
             throw new IllegalArgumentException("eventsMax " + eventsMax + " is below 1");
         }
+        requireContent();
         return HistoryReader.read(state, fromRevision, query, eventsMax);
     }
 
@@ -184,6 +190,7 @@ public final class Keyspace {
     }
 
     public Optional<Lease> lease(long leaseId) {
+        requireContent();
         return state.lease(leaseId);
     }
 
@@ -194,11 +201,13 @@ public final class Keyspace {
 
     /** All leases, in no particular order: a view, which may show later changes. */
     public Collection<Lease> leases() {
+        requireContent();
         return state.leases();
     }
 
     /** The keys attached to a lease, in key order: a view, as {@link #leases}. Empty if there is no such lease. */
     public Collection<Bytes> keysOf(long leaseId) {
+        requireContent();
         return state.keysOf(leaseId);
     }
 
@@ -272,6 +281,7 @@ public final class Keyspace {
      * superseded versions were removed. Takes as long as reading all data, and delays the removal meanwhile.
      */
     public HashKv hashKv(long revision) {
+        requireContent();
         return reader.hashKv(revision);
     }
 
@@ -280,6 +290,32 @@ public final class Keyspace {
      * snapshot while the keyspace changes.
      */
     public KeyspaceSnapshot capture() {
+        requireContent();
         return new KeyspaceSnapshot(state);
+    }
+
+    /**
+     * What stands for this keyspace while a snapshot is loaded, so that this one's memory can be collected. It has the
+     * counters, members, alarms and users; a read of keys, history or leases throws {@link KeyspaceReleasedException},
+     * and nothing may be applied to it. Reads of this keyspace that are under way are not affected. Writer only.
+     */
+    public Keyspace released() {
+        return new Keyspace(state.withoutContent(), true);
+    }
+
+    /** Whether this is the result of {@link #released}. */
+    public boolean isReleased() {
+        return released;
+    }
+
+    /** Whether a captured snapshot is open, or a long read is under way. */
+    public boolean isPinned() {
+        return state.isPinned();
+    }
+
+    private void requireContent() {
+        if (released) {
+            throw new KeyspaceReleasedException();
+        }
     }
 }

@@ -33,10 +33,21 @@ public final class KeyspaceSnapshotReader {
     private boolean preambleRead;
     private @Nullable StateHeader header;
     private boolean ended;
+    private boolean countersOnly;
 
     public KeyspaceSnapshotReader(KeyspaceLimits limits) {
         this.state = new StateBuilder(limits);
         frame.limit(SnapshotFormat.PREAMBLE_BYTES);
+    }
+
+    /**
+     * Creates a reader that checks all frames of a snapshot and the number of its records, in the memory of one record.
+     * The state that it builds has the revisions and the applied index, and no content.
+     */
+    public static KeyspaceSnapshotReader ofCountersOnly() {
+        KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
+        reader.countersOnly = true;
+        return reader;
     }
 
     /**
@@ -138,6 +149,10 @@ public final class KeyspaceSnapshotReader {
         int type = in.octet();
         if (type != SnapshotFormat.HEADER && header == null) {
             throw malformed("a record precedes the header");
+        }
+        if (countersOnly && type != SnapshotFormat.HEADER && type != SnapshotFormat.END) {
+            recordCount++;
+            return;
         }
         switch (type) {
             case SnapshotFormat.HEADER ->

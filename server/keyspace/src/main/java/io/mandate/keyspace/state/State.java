@@ -173,6 +173,28 @@ public final class State {
         return pins.pin(pinnedRevision);
     }
 
+    /** Whether a captured state or a long read is under way. */
+    public boolean isPinned() {
+        return lowestPin() != Long.MAX_VALUE;
+    }
+
+    /** A state with the same counters, members, alarms and users, and without keys, leases and sessions. */
+    public State withoutContent() {
+        State copy = new State(KeyspaceLimits.DEFAULT);
+        copy.revision = revision;
+        copy.compactedRevision = compactedRevision;
+        copy.cutRevision = compactedRevision;
+        copy.trimmedRevision = compactedRevision;
+        copy.sizes(sizeBytes, sizeInUseBytes);
+        copy.applied(appliedIndex, appliedTerm);
+        copy.alarms = alarms;
+        copy.members = members;
+        copy.auth = auth;
+        copy.authFence = authFence;
+        copy.recovery = recovery;
+        return copy;
+    }
+
     /** Captures the state, in microseconds whatever its size. Must be called on the writer's thread. */
     public CapturedState capture() {
         return new CapturedState(

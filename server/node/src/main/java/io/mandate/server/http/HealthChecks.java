@@ -3,6 +3,7 @@ package io.mandate.server.http;
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.KeyspaceReleasedException;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.loop.Stall;
 import io.mandate.server.raft.Replica;
@@ -60,6 +61,8 @@ final class HealthChecks {
         try {
             replica.keyspace().range(TxnOperation.Range.latest(PROBED_KEY));
             result.complete(OK);
+        } catch (KeyspaceReleasedException loading) {
+            result.complete(OK); // a restart would only make it load the snapshot again
         } catch (RuntimeException failed) {
             result.complete(reason(failed));
         }

@@ -1,5 +1,6 @@
 package io.mandate.server.lease;
 
+import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Command.Expiry;
 import io.mandate.keyspace.api.Outcome;
@@ -129,6 +130,11 @@ final class LeaseExpiries {
 
     private List<Expiry> takeDue(long dueNanos, Set<Long> deferred) {
         List<Expiry> taken = new ArrayList<>();
+        Keyspace keyspace = context.replica.keyspace();
+        if (keyspace.isReleased()) {
+            backOff(); // a later leader has sent its snapshot since the proof
+            return taken;
+        }
         int keys = 0;
         while (taken.size() < LEASES_PER_COMMAND_MAX && keys < KEYS_PER_COMMAND_MAX) {
             Expiry first = context.clock.firstDue(dueNanos);
@@ -140,7 +146,7 @@ final class LeaseExpiries {
             } else {
                 context.clock.expireFirst();
                 taken.add(first);
-                keys += context.replica.keyspace().keysOf(first.leaseId()).size();
+                keys += keyspace.keysOf(first.leaseId()).size();
             }
         }
         return taken;

@@ -1,5 +1,6 @@
 package io.mandate.server.lease;
 
+import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.loop.WorkerLoop;
@@ -195,8 +196,9 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
      */
     private void restart() {
         context.clock.clear();
-        if (context.isLeading()) {
-            context.replica.keyspace().leases().forEach(lease -> context.clock.start(lease, context.nowNanos));
+        Keyspace keyspace = context.replica.keyspace();
+        if (context.isLeading() && !keyspace.isReleased()) {
+            keyspace.leases().forEach(lease -> context.clock.start(lease, context.nowNanos));
             LOG.info("leases-restarted count={} term={}", context.clock.size(), context.leaderTerm);
         }
     }

@@ -1,5 +1,6 @@
 package io.mandate.server.lease;
 
+import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.server.raft.Replica.LeaderCall;
 import io.mandate.server.raft.ReplicationException;
@@ -118,7 +119,12 @@ final class LeaseRequests {
      * before the listener was notified of the entries applied before it.
      */
     private void respond(LeaseRequest request) {
-        Optional<Lease> found = context.replica.keyspace().lease(request.leaseId);
+        Keyspace keyspace = context.replica.keyspace();
+        if (keyspace.isReleased()) {
+            failed(request, ReplicationException.notLeader()); // a later leader has sent its snapshot since the proof
+            return;
+        }
+        Optional<Lease> found = keyspace.lease(request.leaseId);
         if (found.isEmpty()) {
             request.complete(LeaseTime.NOT_FOUND);
             return;

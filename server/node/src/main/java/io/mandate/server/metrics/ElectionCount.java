@@ -58,7 +58,7 @@ final class ElectionCount implements DoubleSupplier {
 
     private static double count(Keyspace keyspace) {
         int visits = keyspace.leaseCount();
-        if (visits > VISITS_MAX) {
+        if (visits > VISITS_MAX || keyspace.isReleased()) {
             return Double.NaN;
         }
         // Views of the keys, which are not copied.

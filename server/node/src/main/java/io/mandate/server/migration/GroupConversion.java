@@ -103,7 +103,7 @@ final class GroupConversion {
 
     /** Returns the last entry that the snapshot contains, {@link Position#ZERO} if there is no snapshot. */
     private Position convertSnapshot() throws IOException {
-        SnapshotFiles files = SnapshotFiles.of(target.dataDirectory(), group);
+        SnapshotFiles files = SnapshotFiles.of(target, group);
         long index = latestSnapshotIndex();
         if (index == 0) {
             return Position.ZERO;

@@ -67,8 +67,9 @@ final class UnsyncedWatchers {
         }
     }
 
+    /** While a snapshot is loaded there is no history to read; the hub is woken when it is there. */
     boolean hasWork() {
-        return !readyStreams.isEmpty();
+        return !readyStreams.isEmpty() && !keyspace.get().isReleased();
     }
 
     /**
@@ -77,6 +78,10 @@ final class UnsyncedWatchers {
      * @param syncedRevision the revision up to which the synced watchers have received events
      */
     void read(long syncedRevision) {
+        Keyspace source = keyspace.get();
+        if (source.isReleased()) {
+            return;
+        }
         for (int budget = EVENTS_PER_RUN_MAX; budget > 0 && !readyStreams.isEmpty(); ) {
             HubStream stream = readyStreams.iterator().next();
             readyStreams.remove(stream);
@@ -87,18 +92,18 @@ final class UnsyncedWatchers {
             budget -= watcher.pageEvents;
             stream.unsynced.remove(watcher);
             stream.unsynced.add(watcher); // to the tail of the stream's queue
-            readPage(watcher, syncedRevision);
+            readPage(source, watcher, syncedRevision);
             if (!stream.unsynced.isEmpty()) {
                 readyStreams.add(stream);
             }
         }
     }
 
-    private void readPage(Watcher watcher, long syncedRevision) {
+    private void readPage(Keyspace source, Watcher watcher, long syncedRevision) {
         WatchSpec spec = watcher.spec;
         HistoryQuery query =
                 new HistoryQuery(spec.keys(), spec.puts(), spec.deletes(), spec.previousKeyValues(), pageBytesMax);
-        HistoryPage page = keyspace.get().history(watcher.nextRevision, query, watcher.pageEvents);
+        HistoryPage page = source.history(watcher.nextRevision, query, watcher.pageEvents);
         if (page instanceof HistoryPage.TooLarge tooLarge) {
             listener.tooLarge(watcher, tooLarge.revision());
             return;

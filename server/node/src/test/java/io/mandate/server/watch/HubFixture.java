@@ -18,6 +18,10 @@ final class HubFixture {
     static final Duration INTERVAL = Duration.ofSeconds(10);
 
     final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
+
+    /** What the hub reads. */
+    Keyspace served = keyspace;
+
     final WatchHub hub;
     long nowNanos = 1;
 
@@ -26,7 +30,7 @@ final class HubFixture {
     }
 
     HubFixture(WatchLimits limits) {
-        hub = new WatchHub(() -> keyspace, limits, () -> nowNanos);
+        hub = new WatchHub(() -> served, limits, () -> nowNanos);
     }
 
     static TxnOperation.Put put(String key, String value) {

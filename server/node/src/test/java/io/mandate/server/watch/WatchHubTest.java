@@ -87,6 +87,21 @@ class WatchHubTest {
     }
 
     @Test
+    void watchersOfHistoryWaitWhileASnapshotIsLoadedAndMissNothing() {
+        fixture.write(put("a", "1"), put("a", "2"));
+        fixture.served = fixture.keyspace.released();
+        stream.create(1, watchFrom(2));
+        stream.create(2, watchFrom(0));
+        fixture.runUntilIdle();
+        assertThat(sink.revisions()).isEmpty();
+        fixture.applyUnnotified(put("a", "3"));
+        fixture.served = fixture.keyspace;
+        fixture.hub.restored();
+        fixture.runUntilIdle();
+        assertThat(sink.revisions()).containsExactlyInAnyOrder(2L, 3L, 4L, 4L);
+    }
+
+    @Test
     void onlySelectedKeysAndEventTypesAreDelivered() {
         stream.create(1, new WatchSpec(KeyRange.single(Bytes.utf8("a")), 0, false, true, false, false));
         stream.create(2, new WatchSpec(KeyRange.single(Bytes.utf8("a")), 0, false, false, true, false));

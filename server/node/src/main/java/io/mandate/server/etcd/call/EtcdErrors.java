@@ -5,6 +5,7 @@ import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
 import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.AuthState;
+import io.mandate.keyspace.api.KeyspaceReleasedException;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.RequestRules;
 import io.mandate.server.loop.Stall;
@@ -201,6 +202,9 @@ public final class EtcdErrors {
         }
         if (cause instanceof StatusRuntimeException || cause instanceof StatusException) {
             return Status.fromThrowable(cause);
+        }
+        if (cause instanceof KeyspaceReleasedException) {
+            return Status.UNAVAILABLE.withDescription("mandate: " + cause.getMessage());
         }
         if (cause instanceof CancellationException) {
             return Status.CANCELLED.withDescription("etcdserver: request canceled");

@@ -13,6 +13,7 @@ import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.RequestOp;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.TxnResponse;
+import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
@@ -174,8 +175,10 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     private CompletableFuture<Outcome> readLocally(
             Caller caller, boolean serializable, TxnOperation operation, LongFunction<Outcome> read) {
-        Executor executor = replica.keyspace().isSmall(operation) ? Runnable::run : largeReads;
-        CompletableFuture<Void> ready = serializable ? CompletableFuture.completedFuture(null) : replica.readBarrier();
+        Keyspace keyspace = replica.keyspace();
+        boolean loading = keyspace.isReleased(); // the barrier waits for the snapshot
+        Executor executor = !loading && keyspace.isSmall(operation) ? Runnable::run : largeReads;
+        CompletableFuture<Void> ready = serializable && !loading ? CompletableFuture.completedFuture(null) : replica.readBarrier();
         LongFunction<Outcome> checkedRead = bound -> {
             if (caller.hasLeft()) {
                 throw new ReplicationException(ReplicationException.Kind.TIMED_OUT, "the caller has left");

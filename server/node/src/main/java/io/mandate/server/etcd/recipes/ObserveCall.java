@@ -7,6 +7,7 @@ import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
+import io.mandate.keyspace.api.KeyspaceReleasedException;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.etcd.call.Caller;
@@ -103,6 +104,14 @@ final class ObserveCall implements WatchSink, RequireLeaderStreams.Stream {
 
     @Override
     public void events(long watchId, long revision, List<Event> events) {
+        try {
+            follow(events);
+        } catch (KeyspaceReleasedException loading) {
+            fail(EtcdErrors.of(loading));
+        }
+    }
+
+    private void follow(List<Event> events) {
         for (Event event : events) {
             KeyValue changed = event.keyValue();
             boolean put = event.type() == Event.Type.PUT;

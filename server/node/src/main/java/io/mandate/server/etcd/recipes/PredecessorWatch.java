@@ -1,5 +1,6 @@
 package io.mandate.server.etcd.recipes;
 
+import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
@@ -47,7 +48,12 @@ final class PredecessorWatch {
                 allDeleted.completeExceptionally(failure);
                 return;
             }
-            Outcome.Ranged newest = (Outcome.Ranged) replica.keyspace().range(newestBefore(keys, createRevision));
+            Keyspace keyspace = replica.keyspace();
+            if (keyspace.isReleased()) {
+                check(keys, createRevision, allDeleted); // the next barrier waits for the snapshot
+                return;
+            }
+            Outcome.Ranged newest = (Outcome.Ranged) keyspace.range(newestBefore(keys, createRevision));
             if (newest.keyValues().isEmpty()) {
                 allDeleted.complete(null);
             } else {

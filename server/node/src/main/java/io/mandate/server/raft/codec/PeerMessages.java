@@ -14,6 +14,9 @@ public final class PeerMessages {
 
     public static final int SNAPSHOT_PART = 18;
 
+    /** Takes the place of {@link #SNAPSHOT_PART} from protocol 3 on. */
+    public static final int CHECKED_SNAPSHOT_PART = 30;
+
     /** The leader of group 0 tells a group's leader which members were decided. */
     public static final int FOLLOW_MEMBERS = 19;
 

@@ -83,10 +83,16 @@ final class Applier {
         committedIndex = snapshot.last().index();
     }
 
-    /** Replaces the keyspace by a leader's snapshot, after which the log on the disk begins now. */
+    /**
+     * Replaces the keyspace by a leader's snapshot, after which the log on the disk begins now. The old content is given
+     * up first, and nothing is applied until the new one is loaded.
+     */
     void install(Snapshot snapshot) {
-        Keyspace content = snapshots.installed(snapshot);
         queue.restored(snapshot.last().index());
+        snapshots.load(snapshot, machine.release(), this::loaded);
+    }
+
+    private void loaded(Snapshot snapshot, Keyspace content) {
         machine.install(content);
         applied(snapshot.last());
         appliedConfiguration = snapshot.configuration();
@@ -104,7 +110,7 @@ final class Applier {
     /** Applies what is committed and on this node's disk, or as much of it as fits into a turn. */
     void apply(RaftCore core) {
         long last = Math.min(committedIndex, core.durableIndex());
-        if (appliedIndex >= last) {
+        if (appliedIndex >= last || snapshots.isLoading()) {
             return;
         }
         int commands = 0;
@@ -124,12 +130,23 @@ final class Applier {
         machine.publish();
         complete();
         if (snapshots.isDueAfter(commands, bytes)) {
-            Position applied = new Position(appliedIndex, appliedTerm);
-            snapshots.save(core, new Snapshot(applied, core.configurationAt(appliedIndex)), machine.capture());
+            save(core);
         }
         if (appliedIndex < last) {
             context.loop().wake();
         }
+    }
+
+    /** Saves a snapshot if that heals a file, unless one of the leader is about to replace log and keyspace. */
+    void healFiles(RaftCore core) {
+        if (snapshots.isHealingDue(core, appliedIndex) && core.durableIndex() >= appliedIndex && !snapshots.isLoading()) {
+            save(core);
+        }
+    }
+
+    private void save(RaftCore core) {
+        Position applied = new Position(appliedIndex, appliedTerm);
+        snapshots.save(core, new Snapshot(applied, core.configurationAt(appliedIndex)), machine.capture());
     }
 
     /** Returns the number of the batch's requests. */
@@ -171,6 +188,7 @@ final class Applier {
 
     /** Fails the proposals that were applied but not answered, because a failure came between. */
     void stop() {
+        machine.stop();
         for (Completion interrupted : completions) {
             interrupted.proposals().forEach(proposal -> proposal.fail(ReplicationException.stopping()));
         }

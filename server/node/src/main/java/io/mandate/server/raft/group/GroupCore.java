@@ -40,6 +40,8 @@ public final class GroupCore {
     /** Whether the latest ballot says that this member may have lost something. */
     private boolean inDoubt;
 
+    private boolean withdrawn;
+
     GroupCore(GroupContext context) {
         this.group = context.group();
         this.self = context.self();
@@ -135,13 +137,19 @@ public final class GroupCore {
         List<Long> inOrder = new ArrayList<>(successors);
         Collections.rotate(inOrder, -group); // spreads the groups over them
         raft.advanceTo(nowNanos);
+        withdrawn = true;
         raft.refrainFromCampaigns(true);
         raft.resign(inOrder);
     }
 
     /** Campaigns again when there is no leader. */
     public void rejoin() {
-        get().refrainFromCampaigns(false);
+        withdrawn = false;
+    }
+
+    /** A member that loads a snapshot does not campaign, because it could serve nobody. Is called in each turn. */
+    void refrainWhileLoading(boolean loading) {
+        get().refrainFromCampaigns(withdrawn || loading);
     }
 
     /** An entry that all members are known to have acknowledged, or {@link Position#ZERO}. */

@@ -5,16 +5,20 @@ import io.mandate.raft.Entry;
 import io.mandate.raft.Position;
 import io.mandate.raft.RaftCore;
 import io.mandate.raft.Ready;
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.codec.LogEntries;
+import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.snapshot.GroupSnapshots;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class GroupLog {
     /** Entries read at once for a member that is far behind. */
     private static final int READ_ENTRIES_MAX = 1_000;
+
+    /** How long a member waits for a snapshot in place of a damaged entry, before the core asks for the entry again. */
+    private static final long HEALING_NANOS = 200_000_000;
 
     private final GroupContext context;
     private final int group;
@@ -132,12 +139,14 @@ final class GroupLog {
         batch.noteIfLost(group, EntryCodec.writeNote(ballot.ifLost(written), acknowledgedByAll));
     }
 
-    /** Reads entries in the background, for a member that is far behind. A damaged entry ends the node, on the loop. */
-    void readFor(RaftCore core, Ready.LogRead read) {
+    /** Reads entries in the background, for a member that is far behind. */
+    void readFor(RaftCore core, Ready.LogRead read, LongSupplier appliedIndex) {
         context.background().execute(() -> {
             try {
                 List<Entry> entries = read(read);
                 context.loop().execute(() -> core.read(read, entries));
+            } catch (DamagedFileException | UncheckedIOException damaged) {
+                context.loop().execute(() -> replaceBySnapshot(core, read, appliedIndex.getAsLong(), damaged));
             } catch (RuntimeException failed) {
                 context.loop().execute(() -> {
                     throw failed;
@@ -146,11 +155,36 @@ final class GroupLog {
         });
     }
 
+    /**
+     * An entry that has been applied is not needed: the member gets a snapshot that contains it. Without any other the
+     * node cannot go on, so it ends, and the other members elect a leader.
+     */
+    private void replaceBySnapshot(RaftCore core, Ready.LogRead read, long appliedIndex, RuntimeException damaged) {
+        if (read.firstIndex() > appliedIndex) {
+            throw damaged;
+        }
+        if (!snapshots.isHealing()) {
+            snapshots.damage().report(damaged);
+            snapshots.dropLogThrough(appliedIndex);
+        }
+        LoopTasks loop = context.loop();
+        loop.schedule(() -> loop.execute(() -> core.read(read, List.of())), HEALING_NANOS);
+    }
+
+    /** Throws only if the first entry cannot be read; otherwise the entries end before the one that cannot. */
     private List<Entry> read(Ready.LogRead read) {
         List<Entry> entries = new ArrayList<>();
         int bytes = 0;
         for (long index = read.firstIndex(); bytes < read.bytesMax() && entries.size() < READ_ENTRIES_MAX; index++) {
-            Optional<byte[]> entry = log().read(group, index);
+            Optional<byte[]> entry;
+            try {
+                entry = log().read(group, index);
+            } catch (DamagedFileException | UncheckedIOException damaged) {
+                if (entries.isEmpty()) {
+                    throw damaged;
+                }
+                break;
+            }
             if (entry.isEmpty()) {
                 break;
             }

@@ -11,9 +11,11 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.raft.ApplyMeters;
+import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.StateMachineListener;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -39,6 +41,9 @@ final class KeyspaceMachine {
 
     private int unpublishedEvents;
     private long term;
+
+    /** The captures that wait for a snapshot to be loaded. */
+    private final List<CompletableFuture<KeyspaceSnapshot>> captures = new ArrayList<>();
 
     KeyspaceMachine(KeyspaceLimits limits) {
         this.keyspace = new Keyspace(limits);
@@ -133,10 +138,36 @@ final class KeyspaceMachine {
         return keyspace.capture();
     }
 
+    /** Captures the current state; if that has been {@linkplain #release released}, the one that replaces it. */
+    CompletableFuture<KeyspaceSnapshot> captureWhenLoaded() {
+        if (!keyspace.isReleased()) {
+            return CompletableFuture.completedFuture(capture());
+        }
+        CompletableFuture<KeyspaceSnapshot> later = new CompletableFuture<>();
+        captures.add(later);
+        return later;
+    }
+
+    /** Gives up the keys and leases, to make room for those of a snapshot. Returns the keyspace that has them. */
+    Keyspace release() {
+        publish();
+        Keyspace old = keyspace;
+        keyspace = old.released();
+        return old;
+    }
+
+    /** Fails the captures that wait. */
+    void stop() {
+        captures.forEach(waiting -> waiting.completeExceptionally(ReplicationException.stopping()));
+        captures.clear();
+    }
+
     /** Replaces everything by a snapshot's content. */
     void install(Keyspace loaded) {
         publish();
         keyspace = loaded;
         listeners.forEach(StateMachineListener::restored);
+        captures.forEach(waiting -> waiting.complete(capture()));
+        captures.clear();
     }
 }

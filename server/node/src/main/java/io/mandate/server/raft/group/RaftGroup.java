@@ -111,6 +111,15 @@ public final class RaftGroup {
         return configurations;
     }
 
+    public GroupSnapshots snapshots() {
+        return snapshots;
+    }
+
+    /** Has all entries that are in the log now replaced by a snapshot, because their file is damaged. */
+    public void dropLog() {
+        snapshots.dropLogThrough(core.get().last().index());
+    }
+
     /** Registers what other nodes ask this group. */
     public void handleCalls() {
         snapshots.handleCalls();
@@ -139,7 +148,7 @@ public final class RaftGroup {
     }
 
     private RaftCore restore(SegmentLog opened, Configuration initial, RandomGenerator random) {
-        Snapshot snapshot = snapshots.restore(machine::install).orElse(Snapshot.initial(initial));
+        Snapshot snapshot = snapshots.restore(opened, machine::install).orElse(Snapshot.initial(initial));
         Iterable<Entry> entries = log.open(opened, snapshot.last());
         applier.restore(snapshot);
         RaftOptions options = RaftOptions.of(
@@ -187,7 +196,8 @@ public final class RaftGroup {
         reads.expire(nowNanos);
         warnIfLeaderless(nowNanos);
         announcer.follow(raft);
-        apply(raft); // what did not fit into the last turn
+        apply(raft); // what did not fit into the last turn, or has waited for a snapshot
+        applier.healFiles(raft);
         leaderCalls.expire(nowNanos);
         raft.wantCommits(machine.isAwaited() || queue.hasAppended());
         proposer.propose(raft);
@@ -234,14 +244,18 @@ public final class RaftGroup {
         announcer.follow(raft);
         ready.reads().ifPresent(reads::answered);
         apply(raft);
-        ready.logReads().forEach(read -> log.readFor(raft, read));
+        ready.logReads().forEach(read -> log.readFor(raft, read, applier::appliedIndex));
         ready.snapshotRequests().forEach(request -> snapshots.send(raft, request));
     }
 
     /** Applies what it can, and serves the reads that have waited for it. */
     private void apply(RaftCore raft) {
         applier.apply(raft);
-        reads.applied(applier.appliedIndex());
+        boolean loading = snapshots.isLoading();
+        core.refrainWhileLoading(loading);
+        if (!loading) {
+            reads.applied(applier.appliedIndex());
+        }
     }
 
     /** When the group needs its next turn, if nothing happens before. */

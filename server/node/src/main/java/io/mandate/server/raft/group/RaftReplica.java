@@ -189,7 +189,7 @@ public final class RaftReplica implements Replica {
 
     @Override
     public CompletableFuture<KeyspaceSnapshot> snapshot() {
-        return loop.submit(machine::capture);
+        return loop.submit(machine::captureWhenLoaded).thenCompose(captured -> captured);
     }
 
     public boolean leads() {

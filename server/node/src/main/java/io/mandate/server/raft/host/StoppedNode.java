@@ -6,6 +6,7 @@ import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
+import io.mandate.server.files.FoundDamage;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.files.Sha256;
 import io.mandate.server.log.LogBatch;
@@ -19,6 +20,7 @@ import io.mandate.server.raft.codec.LogEntries;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.proposal.RequestBatch;
 import io.mandate.server.raft.snapshot.SnapshotFiles;
+import io.mandate.server.raft.snapshot.StartingSnapshot;
 import io.mandate.server.raft.transport.PeerVersions;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -102,11 +104,11 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     private Keyspace replay(SegmentLog log, int group) {
-        Optional<SnapshotFiles.Stored> stored =
-                SnapshotFiles.of(directory, group).latest();
-        Keyspace keyspace = stored.map(file -> SnapshotFiles.load(file, KeyspaceLimits.DEFAULT))
-                .orElseGet(() -> new Keyspace(KeyspaceLimits.DEFAULT));
-        Position last = stored.map(SnapshotFiles.Stored::snapshot)
+        SnapshotFiles files = SnapshotFiles.of(Identity.open(options, lock).options(), group);
+        Optional<SnapshotFiles.Loaded> loaded = new StartingSnapshot(files, log).load(new FoundDamage());
+        Keyspace keyspace =
+                loaded.map(SnapshotFiles.Loaded::content).orElseGet(() -> new Keyspace(KeyspaceLimits.DEFAULT));
+        Position last = loaded.map(file -> file.stored().snapshot())
                 .orElse(Snapshot.initial(Configuration.EMPTY))
                 .last();
         if (LogEntries.continues(log, group, last, PeerVersions.SUPPORTED, directory)) {
@@ -151,7 +153,7 @@ public final class StoppedNode implements AutoCloseable {
 
     /** Writes what a group begins with. */
     public void restore(int group, Keyspace keyspace) {
-        SnapshotFiles.of(directory, group)
+        SnapshotFiles.of(options, group)
                 .write(keyspace.capture(), new Snapshot(RESTORED, Members.initialConfiguration(options)));
     }
 

@@ -7,6 +7,7 @@ import io.mandate.server.raft.transport.TransportException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,16 +23,20 @@ public final class Slowness {
 
     private Slowness() {}
 
-    /** Answers other members; {@code own} is asked on the node's loop. */
-    public static void answer(PeerNetwork network, LongSupplier own) {
+    /**
+     * Answers other members; the suppliers are asked on the node's loop.
+     *
+     * @param loading whether the node loads a snapshot, during which no group should be handed to it
+     */
+    public static void answer(PeerNetwork network, LongSupplier own, BooleanSupplier loading) {
         network.handle(0, PeerMessages.IS_RUNNING, request -> {
             long nanos = own.getAsLong();
             if (request.length > 0) {
                 return CompletableFuture.completedFuture(
                         ByteBuffer.allocate(Long.BYTES).putLong(nanos).array());
             }
-            return nanos == STALLED
-                    ? CompletableFuture.failedFuture(new TransportException("the member is stalled"))
+            return nanos == STALLED || loading.getAsBoolean()
+                    ? CompletableFuture.failedFuture(new TransportException("the member is stalled, or loads a snapshot"))
                     : CompletableFuture.completedFuture(new byte[0]);
         });
     }

@@ -1,25 +1,28 @@
 package io.mandate.server.raft.snapshot;
 
 import io.mandate.keyspace.Keyspace;
-import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.raft.Message;
 import io.mandate.raft.RaftCore;
 import io.mandate.raft.Ready;
 import io.mandate.raft.Snapshot;
+import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.FoundDamage;
 import io.mandate.server.log.LogBatch;
+import io.mandate.server.log.SegmentLog;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.loop.LoopTasks;
-import io.mandate.server.raft.snapshot.SnapshotFiles.Stored;
+import io.mandate.server.raft.snapshot.SnapshotFiles.Loaded;
+import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
 import io.mandate.server.raft.transport.PeerNetwork;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,10 +30,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The snapshots of a group: they are saved from time to time, so that the log can begin later; they are sent to members
- * that lack the beginning of the log; and those of a leader are loaded, for the core to install them.
+ * that lack the beginning of the log; and {@linkplain LeaderSnapshots those of a leader} are installed. A snapshot also
+ * heals: a new one from memory takes the place of a damaged one, and of damaged entries of the log.
  *
- * <p>Runs on the node's loop, except for {@link #isLoading} and what is called before the group has started. Files are
- * read and written in the background.
+ * <p>Runs on the node's loop, except where a method says otherwise, and for what is called before the group has
+ * started. Files are read and written in the background.
  */
 public final class GroupSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
@@ -47,7 +51,7 @@ public final class GroupSnapshots {
      */
     private static final int CATCHING_UP_SNAPSHOTS_MAX = 10;
 
-    private record Received(Stored stored, Keyspace content) {}
+    private static final long NO_ENTRY = -1;
 
     private final int group;
     private final long self;
@@ -57,28 +61,30 @@ public final class GroupSnapshots {
     private final long snapshotCount;
     private final SnapshotInterval interval;
     private final SnapshotFiles files;
-    private final SnapshotTransfer transfer;
-
-    /** The contents of snapshots that the core was told of, and may install. */
-    private final Map<Snapshot, Received> received = new HashMap<>();
-
-    /** Those of them that the core installs, until the log on the disk begins after them. */
-    private final Map<Snapshot, Received> installing = new HashMap<>();
+    private final SnapshotSender sender;
+    private final LeaderSnapshots ofLeaders;
+    private final FoundDamage damage = new FoundDamage();
 
     /** The indexes of the latest snapshots, up to {@link #CATCHING_UP_SNAPSHOTS_MAX}. */
     private final Deque<Long> saved = new ArrayDeque<>();
 
-    private volatile boolean loading;
+    private volatile boolean restoring;
     private boolean saving;
+
+    /** Whether a snapshot is due because the one on the disk is damaged, or the log is. */
+    private boolean healingDue;
+
+    /** The last entry that must leave the log, as it is in a damaged file. */
+    private long damagedThrough = NO_ENTRY;
+
+    /** From the request for a healing snapshot until that has been saved, or has failed. */
+    private volatile boolean healing;
 
     /** The transfers under way. No snapshot is saved meanwhile, as that would delay them and shorten the log. */
     private int sending;
 
     /** The first entry that the log must keep; 0 if nothing has changed since the log was told. */
     private long keepFrom;
-
-    /** Passes a message to the group's core, on the loop; null until the group has started. */
-    private volatile @Nullable Consumer<Message> receiver;
 
     /**
      * Creates the snapshots of a group.
@@ -93,34 +99,47 @@ public final class GroupSnapshots {
         this.background = background;
         this.snapshotCount = options.settings().snapshotCount();
         this.interval = new SnapshotInterval(snapshotCount);
-        this.files = SnapshotFiles.of(options.dataDirectory(), group);
-        this.transfer = new SnapshotTransfer(network, group, self, files, background);
+        this.files = SnapshotFiles.of(options, group);
+        this.sender = new SnapshotSender(network, self, options.settings().groups(), files, background);
+        this.ofLeaders = new LeaderSnapshots(self, files, loop, background);
     }
 
     /** Takes the snapshots that other members send. They are refused until {@link #deliverTo} is called. */
     public void handleCalls() {
-        transfer.receive(this::load);
+        ofLeaders.handleCalls(network);
     }
 
-    /** The group has started: from now on {@code started} is told, on the loop, of each snapshot that was loaded. */
+    /** The group has started: from now on {@code started} is told, on the loop, of each snapshot that arrived. */
     public void deliverTo(Consumer<Message> started) {
-        receiver = started;
+        ofLeaders.deliverTo(started);
     }
 
     /** Whether a snapshot, the leader's or the one on disk, is being loaded. Thread-safe. */
     public boolean isLoading() {
-        return loading;
+        return restoring || ofLeaders.isLoading();
     }
 
-    /** Loads the latest snapshot on the disk, if there is one. Called before the loop knows the group. */
-    public Optional<Snapshot> restore(Consumer<Keyspace> installer) {
-        loading = true;
+    /**
+     * Loads the snapshot on the disk from which the log goes on, if there is one. Called before the loop knows the
+     * group.
+     */
+    public Optional<Snapshot> restore(SegmentLog log, Consumer<Keyspace> installer) {
+        restoring = true;
         files.deleteUnfinished();
-        Optional<Stored> latest = files.latest();
-        latest.ifPresent(stored -> installer.accept(SnapshotFiles.load(stored, KeyspaceLimits.DEFAULT)));
-        loading = false;
-        latest.ifPresent(stored -> interval.saved(stored.bytes()));
-        Optional<Snapshot> snapshot = latest.map(Stored::snapshot);
+        StartingSnapshot start = new StartingSnapshot(files, log);
+        Optional<Loaded> latest = start.load(damage);
+        latest.ifPresent(loaded -> {
+            StoredSnapshot stored = loaded.stored();
+            start.requireLogReaches(stored);
+            installer.accept(loaded.content());
+            files.startedFrom(stored);
+            interval.saved(stored.bytes());
+            if (stored.origin() == Origin.FORMAT_5 || damage.count() > 0) {
+                heal();
+            }
+        });
+        restoring = false;
+        Optional<Snapshot> snapshot = latest.map(loaded -> loaded.stored().snapshot());
         saved.add(snapshot.map(present -> present.last().index()).orElse(0L));
         return snapshot;
     }
@@ -137,33 +156,49 @@ public final class GroupSnapshots {
     public void save(RaftCore core, Snapshot snapshot, KeyspaceSnapshot content) {
         saving = true;
         interval.restart();
+        long index = snapshot.last().index();
+        boolean heals = healingDue && index >= Math.min(damagedThrough, core.last().index());
+        long mustDrop = heals ? Math.min(damagedThrough, index) : NO_ENTRY;
+        if (heals) {
+            healingDue = false;
+            damagedThrough = NO_ENTRY;
+        }
         background.execute(() -> {
             try {
-                Stored stored = files.write(content, snapshot);
+                StoredSnapshot stored = files.write(content, snapshot);
                 files.deleteBefore(stored);
+                files.deleteDamagedAfter(stored);
                 loop.execute(() -> {
                     interval.saved(stored.bytes());
-                    compact(core, snapshot.last().index());
+                    compact(core, index, mustDrop);
                 });
             } catch (RuntimeException failed) {
                 // The log keeps everything, and the next snapshot may succeed.
                 LOG.error("snapshot-failed group={} cause=\"{}\"", group, failed.toString());
             } finally {
-                loop.execute(() -> saving = false);
+                loop.execute(() -> {
+                    saving = false;
+                    healing = healingDue;
+                });
             }
         });
     }
 
-    private void compact(RaftCore core, long snapshotIndex) {
+    private void compact(RaftCore core, long snapshotIndex, long mustDrop) {
         saved.add(snapshotIndex);
         if (saved.size() > CATCHING_UP_SNAPSHOTS_MAX) {
             saved.remove();
         }
         long trailing = Math.min(TRAILING_ENTRIES, snapshotCount);
         long lastDropped = Math.min(snapshotIndex - trailing, Math.max(slowestMatchIndex(core), saved.element()));
+        if (mustDrop > 0) {
+            lastDropped = Math.max(lastDropped, mustDrop);
+            // The log is shortened with the core's next Ready. A lone idle member has none, but for a read.
+            core.requestRead();
+        }
         if (lastDropped > 0) {
             core.compact(lastDropped);
-            keepFrom = lastDropped + 1;
+            keepFrom = Math.max(keepFrom, lastDropped + 1);
         }
     }
 
@@ -184,17 +219,79 @@ public final class GroupSnapshots {
         }
     }
 
+    // Healing.
+
+    /** Counts the damage that was found in this group's files. Thread-safe. */
+    public FoundDamage damage() {
+        return damage;
+    }
+
+    /**
+     * Opens the snapshot that the log reaches back to, for a check; none while it is being replaced. Runs in the
+     * background.
+     */
+    public Optional<SnapshotReader> openForCheck() {
+        return healing ? Optional.empty() : files.openCurrent();
+    }
+
+    /** Reports what a read of the group's snapshot has thrown, and has a new one saved. */
+    public void snapshotDamaged(RuntimeException failed) {
+        if (!healing) {
+            damage.report(failed);
+            heal();
+        }
+    }
+
+    /** Has a snapshot saved as soon as this entry is applied, and then the log begin after the entry. */
+    public void dropLogThrough(long index) {
+        damagedThrough = Math.max(damagedThrough, index);
+        heal();
+    }
+
+    private void heal() {
+        healingDue = true;
+        healing = true;
+    }
+
+    /** Whether a healing snapshot was asked for, and has not been saved yet. Thread-safe. */
+    public boolean isHealing() {
+        return healing;
+    }
+
+    /** Whether a snapshot of what is applied must be saved now, for {@link #dropLogThrough} or a damaged snapshot. */
+    public boolean isHealingDue(RaftCore core, long appliedIndex) {
+        return healingDue
+                && !saving
+                && appliedIndex > 0
+                && appliedIndex >= Math.min(damagedThrough, core.last().index());
+    }
+
     // Sending.
 
+    /** Sends the snapshot. If that is not possible now, the core asks again with a later heartbeat. */
     public void send(RaftCore core, Ready.SnapshotRequest request) {
+        long member = request.member();
+        if (healing || !network.isConnected(member)) {
+            loop.execute(() -> core.snapshotSent(member));
+            return;
+        }
         sending++;
-        transfer.send(request.member(), request.term()).whenComplete((sent, failure) -> {
-            logSent(request.member(), failure);
+        sender.send(member, request.term()).whenComplete((sent, failure) -> {
+            logSent(member, failure);
             loop.execute(() -> {
                 sending--;
-                core.snapshotSent(request.member());
+                if (failure != null) {
+                    healIfUnreadable(ReplicationException.causeOf(failure));
+                }
+                core.snapshotSent(member);
             });
         });
+    }
+
+    private void healIfUnreadable(Throwable cause) {
+        if (cause instanceof DamagedFileException || cause instanceof UncheckedIOException) {
+            snapshotDamaged((RuntimeException) cause);
+        }
     }
 
     /** An absent member is tried again with each heartbeat, and that is not worth a line. */
@@ -210,43 +307,27 @@ public final class GroupSnapshots {
 
     // Receiving.
 
-    /** Another member has sent a snapshot: it is read before the core hears of it. Runs in the background. */
-    private void load(long sender, long term, Stored stored) {
-        Consumer<Message> started = receiver;
-        if (started == null) {
-            throw new IllegalStateException("group " + group + " of this node is starting: send it again");
-        }
-        loading = true;
-        try {
-            Keyspace content = SnapshotFiles.load(stored, KeyspaceLimits.DEFAULT);
-            loop.execute(() -> {
-                received.put(stored.snapshot(), new Received(stored, content));
-                started.accept(new Message.SnapshotReceived(sender, self, term, stored.snapshot()));
-            });
-        } finally {
-            loading = false;
-        }
-    }
-
-    /** The core installs a snapshot: the log must begin after it before {@link #installed}. */
+    /** The core installs a snapshot: the log must begin after it before {@link #load}. */
     public void install(Snapshot snapshot) {
-        Received latest = received.remove(snapshot);
-        if (latest == null) {
-            throw new AssertionError("group " + group + " must install a snapshot that it does not have: " + snapshot);
-        }
-        installing.put(snapshot, latest);
+        ofLeaders.install(snapshot);
     }
 
-    /** Returns the content of a snapshot with which the log on the disk begins now. */
-    public Keyspace installed(Snapshot snapshot) {
-        Received latest = Objects.requireNonNull(installing.remove(snapshot));
-        interval.restart();
-        interval.saved(latest.stored().bytes());
-        return latest.content();
+    /**
+     * Loads, in the background, a snapshot with which the log on the disk begins now.
+     *
+     * @param old the keyspace that the group has given up
+     * @param installer is given the snapshot and its content on the loop, or a later one that has come meanwhile
+     */
+    public void load(Snapshot snapshot, Keyspace old, BiConsumer<Snapshot, Keyspace> installer) {
+        ofLeaders.load(snapshot, old, loaded -> {
+            interval.restart();
+            interval.saved(loaded.stored().bytes());
+            installer.accept(loaded.stored().snapshot(), loaded.content());
+        });
     }
 
     /** Forgets what the core was told of, and did not install. */
     public void forgetReceived() {
-        received.clear();
+        ofLeaders.forgetReceived();
     }
 }

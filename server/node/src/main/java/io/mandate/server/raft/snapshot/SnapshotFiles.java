@@ -2,56 +2,55 @@ package io.mandate.server.raft.snapshot;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceLimits;
-import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
-import io.mandate.raft.Configuration;
-import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
+import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
-import io.mandate.server.log.DamagedLogException;
-import io.mandate.server.raft.Members;
+import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
-import io.mandate.server.raft.proposal.UnreadableBatchException;
+import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of one group: a file each, named after the last entry in it. A file has its name when it is complete
- * and durable. Its format:
- *
- * <pre>
- *   index (8) | Raft term (8) | configuration | the keyspace, with checksums
- * </pre>
- *
- * Used by one thread at a time.
+ * The snapshots of one group: a file each, named after the last entry in it. A file has its name when it is complete,
+ * checked and durable. {@link SnapshotWriter} has the format. Used by one thread at a time.
  */
 public final class SnapshotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
+    private static final String SNAPSHOTS = "snapshots";
     private static final String UNFINISHED = ".unfinished";
-    private static final int CHUNK_BYTES = 256 << 10;
-    private static final int HEADER_BYTES_MAX = 16 + 2 + Long.BYTES * Configuration.MEMBERS_MAX + Members.BYTES_MAX;
+    private static final Pattern NAME = Pattern.compile("[0-7][0-9a-f]{15}");
 
-    /** A snapshot on the disk. */
-    public record Stored(Path file, long bytes, Snapshot snapshot) {}
+    /** A snapshot that was read whole. */
+    public record Loaded(StoredSnapshot stored, Keyspace content) {}
 
+    private final Path dataDirectory;
     private final Path directory;
+    private final SnapshotOwner owner;
+
+    /** The latest file that this process has loaded or written, and which must therefore exist; null if none. */
+    private @Nullable Path current;
 
     /** Creates the directory if it is missing. */
-    public SnapshotFiles(Path directory) {
-        this.directory = directory;
+    SnapshotFiles(Path dataDirectory, SnapshotOwner owner) {
+        this.dataDirectory = dataDirectory;
+        this.directory = dataDirectory.resolve(SNAPSHOTS).resolve(Integer.toString(owner.group()));
+        this.owner = owner;
         try {
             Files.createDirectories(directory);
         } catch (IOException failed) {
@@ -59,43 +58,35 @@ public final class SnapshotFiles {
         }
     }
 
-    public static SnapshotFiles of(Path dataDirectory, int group) {
-        return new SnapshotFiles(dataDirectory.resolve("snapshots").resolve(Integer.toString(group)));
+    /** @param node with the id of the cluster that its data directory belongs to */
+    public static SnapshotFiles of(ReplicaOptions node, int group) {
+        return new SnapshotFiles(node.dataDirectory(), new SnapshotOwner(node.clusterId(), group));
     }
 
-    /** Deletes what an earlier process has not finished. */
-    void deleteUnfinished() {
-        files().stream().filter(SnapshotFiles::isUnfinished).forEach(SnapshotFiles::delete);
+    Path dataDirectory() {
+        return dataDirectory;
     }
 
-    private static String name(long index) {
-        return String.format("%016x", index);
+    SnapshotOwner owner() {
+        return owner;
     }
 
-    /** The file that becomes the snapshot of a member in {@link #finish}. */
-    Path unfinished(String writer) {
-        return directory.resolve(writer + UNFINISHED);
-    }
+    // Writing.
 
     /** Writes the captured state while further entries are applied, and closes it. */
-    public Stored write(KeyspaceSnapshot content, Snapshot snapshot) {
-        Path file = unfinished("own");
+    public StoredSnapshot write(KeyspaceSnapshot content, Snapshot snapshot) {
         long startNanos = System.nanoTime();
-        try (content;
-                FileChannel channel = FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES_MAX)
+        try (content) {
+            SnapshotWriter writer = begin(Origin.SAVED);
+            ByteBuffer header = ByteBuffer.allocate(SnapshotReader.HEADER_BYTES_MAX)
                     .putLong(snapshot.last().index())
                     .putLong(snapshot.last().term());
             EntryCodec.writeConfiguration(snapshot.configuration(), header);
-            writeAll(channel, header.flip());
+            writer.append(header.flip());
             for (Optional<byte[]> next = content.nextChunk(); next.isPresent(); next = content.nextChunk()) {
-                writeAll(channel, ByteBuffer.wrap(next.get()));
+                writer.append(ByteBuffer.wrap(next.get()));
             }
-            Stored stored = finish(file, channel, snapshot);
+            StoredSnapshot stored = keep(new StoredSnapshot(writer.file(), writer.finish(), snapshot, Origin.SAVED));
             LOG.info(
                     "snapshot-saved file={} bytes={} millis={}",
                     stored.file(),
@@ -103,58 +94,141 @@ public final class SnapshotFiles {
                     (System.nanoTime() - startNanos) / 1_000_000);
             return stored;
         } catch (IOException failed) {
-            throw new UncheckedIOException("cannot write snapshot " + file, failed);
+            throw abandon(Origin.SAVED, failed);
         }
     }
 
-    private static void writeAll(FileChannel channel, ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
-        }
+    /** Begins a file. There is one unfinished file of each origin. */
+    SnapshotWriter begin(Origin origin) throws IOException {
+        Files.createDirectories(directory);
+        return new SnapshotWriter(unfinished(origin), owner, origin);
     }
 
-    private Stored finish(Path file, FileChannel channel, Snapshot snapshot) throws IOException {
-        channel.force(true);
-        Path finished = directory.resolve(name(snapshot.last().index()));
-        Files.move(file, finished, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    /** Deletes an unfinished file, which may be what has filled the disk. */
+    UncheckedIOException abandon(Origin origin, IOException failed) {
+        delete(unfinished(origin));
+        return new UncheckedIOException(
+                "cannot write snapshot " + unfinished(origin) + ": " + DiskFault.reason(failed), failed);
+    }
+
+    Path unfinished(Origin origin) {
+        return directory.resolve((origin == Origin.SAVED ? "own" : "received") + UNFINISHED);
+    }
+
+    /** Gives a durable file its name, and makes that durable with those of the directories. */
+    StoredSnapshot keep(StoredSnapshot complete) throws IOException {
+        Path finished = fileOf(complete.snapshot());
+        Files.move(complete.file(), finished, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         PrivateFiles.forceNameOf(finished);
-        return new Stored(finished, channel.size(), snapshot);
+        if (current == null) {
+            PrivateFiles.forceNameOf(directory);
+            PrivateFiles.forceNameOf(dataDirectory.resolve(SNAPSHOTS));
+        }
+        if (current == null || current.compareTo(finished) < 0) {
+            current = finished;
+        }
+        return new StoredSnapshot(finished, complete.bytes(), complete.snapshot(), complete.origin());
     }
 
-    /** Makes a file that another node has sent a snapshot of this one. */
-    Stored finish(Path received) {
-        try (FileChannel channel = FileChannel.open(received, StandardOpenOption.WRITE)) {
-            return finish(received, channel, read(received).snapshot());
-        } catch (IOException failed) {
-            throw new UncheckedIOException("cannot keep snapshot " + received, failed);
+    private Path fileOf(Snapshot snapshot) {
+        return directory.resolve(String.format("%016x", snapshot.last().index()));
+    }
+
+    // Reading.
+
+    /** The files with the name of a snapshot, the latest first. */
+    List<Path> latestFirst() {
+        return files().stream()
+                .filter(file -> NAME.matcher(String.valueOf(file.getFileName())).matches())
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    /** The index in the name of one of {@link #latestFirst}. */
+    static long indexOf(Path file) {
+        return Long.parseLong(String.valueOf(file.getFileName()), 16);
+    }
+
+    /** The latest snapshot, if there is one, after all of it was checked. */
+    public Optional<StoredSnapshot> latest() {
+        return latestFirst().stream().findFirst().map(this::check);
+    }
+
+    private StoredSnapshot check(Path file) {
+        try (SnapshotReader reader = open(file)) {
+            reader.check(Long.MAX_VALUE);
+            return reader.stored();
         }
     }
 
-    /** The latest snapshot, if there is one. */
-    public Optional<Stored> latest() {
-        return files().stream()
-                .filter(file -> !isUnfinished(file))
-                .max(Comparator.naturalOrder())
-                .map(SnapshotFiles::read);
+    private SnapshotReader open(Path file) {
+        SnapshotReader reader = SnapshotReader.open(file, owner);
+        if (!hasItsName(reader.stored())) {
+            reader.close();
+            throw SnapshotReader.damaged(
+                    file, "it ends with entry " + reader.stored().snapshot().last() + ", against its name");
+        }
+        return reader;
+    }
+
+    private boolean hasItsName(StoredSnapshot stored) {
+        return fileOf(stored.snapshot()).equals(stored.file());
+    }
+
+    /** Opens the file that the log reaches back to, which stays readable when a later snapshot deletes it. */
+    Optional<SnapshotReader> openCurrent() {
+        Optional<SnapshotReader> opened = Optional.ofNullable(current).map(this::open);
+        if (opened.isPresent() && opened.get().stored().origin() == Origin.FORMAT_5) {
+            opened.get().close();
+            throw SnapshotReader.damaged(opened.get().stored().file(), "it has no checksum");
+        }
+        return opened;
+    }
+
+    /** Reads a snapshot's content. */
+    Loaded load(Path file) {
+        try (SnapshotReader reader = open(file)) {
+            Keyspace content = reader.readKeyspace(new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT));
+            return new Loaded(reader.stored(), content);
+        }
+    }
+
+    /** The group has started from this snapshot. */
+    void startedFrom(StoredSnapshot stored) {
+        current = stored.file();
+    }
+
+    // Deleting.
+
+    /** Deletes what an earlier process has not finished. */
+    void deleteUnfinished() {
+        files().stream().filter(file -> file.toString().endsWith(UNFINISHED)).forEach(SnapshotFiles::delete);
+    }
+
+    /** Deletes the snapshots before this one. */
+    void deleteBefore(StoredSnapshot kept) {
+        latestFirst().stream().filter(file -> file.compareTo(kept.file()) < 0).forEach(SnapshotFiles::delete);
     }
 
     /**
-     * Deletes the snapshots before this one. A later one may have come from the leader meanwhile, and then the log may
+     * Deletes the damaged snapshots after this one. A whole one may have come from the leader, and then the log may
      * begin after that.
      */
-    void deleteBefore(Stored kept) {
-        for (Path file : files()) {
-            if (file.compareTo(kept.file()) < 0 && !isUnfinished(file)) {
-                delete(file);
+    void deleteDamagedAfter(StoredSnapshot kept) {
+        Path latestWhole = kept.file();
+        for (Path file : latestFirst()) {
+            if (file.compareTo(latestWhole) > 0) {
+                try {
+                    latestWhole = check(file).file();
+                } catch (DamagedFileException damaged) {
+                    delete(file);
+                }
             }
         }
+        current = latestWhole;
     }
 
-    private static boolean isUnfinished(Path file) {
-        return file.toString().endsWith(UNFINISHED);
-    }
-
-    private static void delete(Path file) {
+    static void delete(Path file) {
         try {
             Files.deleteIfExists(file);
         } catch (IOException failed) {
@@ -167,50 +241,6 @@ public final class SnapshotFiles {
             return files.toList();
         } catch (IOException failed) {
             throw new UncheckedIOException("cannot read " + directory, failed);
-        }
-    }
-
-    private static Stored read(Path file) {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            return new Stored(file, channel.size(), readHeader(channel));
-        } catch (IOException failed) {
-            throw new UncheckedIOException("cannot read snapshot " + file, failed);
-        } catch (IllegalArgumentException damaged) {
-            throw new DamagedLogException("snapshot " + file + " is damaged: " + damaged.getMessage());
-        }
-    }
-
-    /** Reads what a file begins with, and leaves the position after it. */
-    private static Snapshot readHeader(FileChannel channel) throws IOException {
-        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES_MAX);
-        while (header.hasRemaining() && channel.read(header) >= 0) {
-            // on
-        }
-        header.flip();
-        if (header.remaining() < 2 * Long.BYTES) {
-            throw new UnreadableBatchException("it has " + header.remaining() + " bytes");
-        }
-        Position last = new Position(header.getLong(), header.getLong());
-        Snapshot snapshot = new Snapshot(last, EntryCodec.readConfiguration(header));
-        channel.position(header.position());
-        return snapshot;
-    }
-
-    /** Reads a snapshot's content. */
-    public static Keyspace load(Stored stored, KeyspaceLimits limits) {
-        KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(limits);
-        try (FileChannel channel = FileChannel.open(stored.file(), StandardOpenOption.READ)) {
-            readHeader(channel);
-            ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-            while (channel.read(chunk) >= 0) {
-                reader.accept(chunk.flip());
-                chunk.clear();
-            }
-            return Keyspace.restore(reader);
-        } catch (IOException failed) {
-            throw new UncheckedIOException("cannot read snapshot " + stored.file(), failed);
-        } catch (MalformedDataException | IllegalArgumentException damaged) {
-            throw new DamagedLogException("snapshot " + stored.file() + " is damaged: " + damaged.getMessage());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.snapshot;
 
+
 /**
  * When the next snapshot of a group is due: after a number of commands, and not before the log has grown by half of the
  * latest snapshot. Otherwise a node with much data would write all of it again and again, and clients would wait for

@@ -13,9 +13,8 @@ class AppliedIndexTest {
     @TempDir
     Path directory;
 
-    private long snapshotIndex(long member) {
-        Path snapshots = directory.resolve("member-" + member).resolve("snapshots/0");
-        return new SnapshotFiles(snapshots)
+    private static long snapshotIndex(TestCluster cluster, long member) {
+        return SnapshotFiles.of(cluster.options(member, false), 0)
                 .latest()
                 .map(stored -> stored.snapshot().last().index())
                 .orElse(0L);
@@ -27,7 +26,7 @@ class AppliedIndexTest {
             cluster.start(1, false);
             cluster.put(0, "a", "1");
             long applied = cluster.get(1).status().appliedIndex();
-            eventually("a snapshot of all", () -> snapshotIndex(1) >= applied);
+            eventually("a snapshot of all", () -> snapshotIndex(cluster, 1) >= applied);
             cluster.stop(1);
             cluster.start(1, false);
             assertThat(cluster.get(1).keyspace().revision()).isEqualTo(2);
@@ -49,7 +48,7 @@ class AppliedIndexTest {
             }
             long leader = TestCluster.id(cluster.leader());
             long applied = cluster.get(leader).status().appliedIndex();
-            eventually("the log to end with a snapshot", () -> snapshotIndex(leader) >= applied - 50);
+            eventually("the log to end with a snapshot", () -> snapshotIndex(cluster, leader) >= applied - 50);
             cluster.start(lagging, false);
             assertThat(TestCluster.read(cluster.get(lagging), "k")).isEqualTo("v199");
             eventually("its index", () -> cluster.get(lagging).status().appliedIndex() >= applied);

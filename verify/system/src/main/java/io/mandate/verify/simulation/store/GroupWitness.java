@@ -142,6 +142,9 @@ final class GroupWitness {
 
         /** Compares the whole content with that of others which have applied as much (S4). */
         void compareContent() {
+            if (replica.keyspace().isReleased()) {
+                return;
+            }
             try (KeyspaceSnapshot snapshot = replica.keyspace().capture()) {
                 long hash = snapshot.contentHash();
                 Long other = hashes.putIfAbsent(snapshot.appliedIndex(), hash);

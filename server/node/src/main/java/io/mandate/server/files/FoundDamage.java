@@ -1,0 +1,31 @@
+package io.mandate.server.files;
+
+import io.mandate.server.meter.Quoted;
+import java.io.UncheckedIOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs and counts the damage that a running node finds in its files, and heals from memory. Thread-safe. */
+public final class FoundDamage {
+    private static final Logger LOG = LoggerFactory.getLogger(FoundDamage.class);
+
+    private long count;
+
+    /**
+     * Reports what reading a file has thrown. A file that cannot be read is of no more use than a damaged one.
+     *
+     * @param failed a {@link DamagedFileException} or an {@link UncheckedIOException}
+     */
+    public void report(RuntimeException failed) {
+        report(failed instanceof DamagedFileException damaged ? damaged.problem() : "" + failed.getMessage());
+    }
+
+    public synchronized void report(String problem) {
+        count++;
+        LOG.warn("file-damaged problem={} remedy=\"the node heals it from memory; check the disk\"", Quoted.of(problem));
+    }
+
+    public synchronized long count() {
+        return count;
+    }
+}

@@ -1,0 +1,159 @@
+package io.mandate.server.raft.snapshot;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.raft.Message;
+import io.mandate.raft.Snapshot;
+import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.snapshot.SnapshotFiles.Loaded;
+import io.mandate.server.raft.transport.PeerNetwork;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way of a leader's snapshot into a group, on which the node never holds two keyspaces:
+ *
+ * <ol>
+ *   <li>It is written to the disk and checked there. The core is told of it.
+ *   <li>If the core {@linkplain #install installs} it, the log is made to begin after it. From here on, a restart loads
+ *       it, and needs nothing of the old keyspace.
+ *   <li>The group gives up its keyspace, and the snapshot is {@linkplain #load loaded} in the background. Meanwhile the
+ *       group takes entries and votes, but applies nothing.
+ * </ol>
+ *
+ * Runs on the node's loop, except for what is called before the group has started.
+ */
+final class LeaderSnapshots {
+    /** How often it is checked whether backups and long reads of the old keyspace have ended. */
+    private static final long PINS_POLL_NANOS = 50_000_000;
+
+    /** After a minute the load begins anyway: the member may have the memory, and must not stay behind for ever. */
+    private static final int PINS_POLLS_MAX = 1_200;
+
+    private final long self;
+    private final SnapshotFiles files;
+    private final SnapshotReceiver parts;
+    private final LoopTasks loop;
+    private final Executor background;
+
+    /** The snapshots that the core was told of, and may install. */
+    private final Map<Snapshot, StoredSnapshot> received = new HashMap<>();
+
+    /** Those of them that the core installs, until the log on the disk begins after them. */
+    private final Map<Snapshot, StoredSnapshot> installing = new HashMap<>();
+
+    /** The snapshot after which the log begins, until it is loaded. */
+    private volatile @Nullable StoredSnapshot wanted;
+
+    /** Passes a message to the group's core, on the loop; null until the group has started. */
+    private volatile @Nullable Consumer<Message> core;
+
+    LeaderSnapshots(long self, SnapshotFiles files, LoopTasks loop, Executor background) {
+        this.self = self;
+        this.files = files;
+        this.parts = new SnapshotReceiver(files);
+        this.loop = loop;
+        this.background = background;
+    }
+
+    void handleCalls(PeerNetwork network) {
+        int group = files.owner().group();
+        network.handle(group, PeerMessages.SNAPSHOT_PART, part -> handle(part, false));
+        network.handle(group, PeerMessages.CHECKED_SNAPSHOT_PART, part -> handle(part, true));
+    }
+
+    void deliverTo(Consumer<Message> started) {
+        core = started;
+    }
+
+    private CompletableFuture<byte[]> handle(byte[] part, boolean checked) {
+        Consumer<Message> started = core;
+        if (started == null) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException(files.owner() + " is starting on this node: send it again"));
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    parts.accept(part, checked).ifPresent(arrival -> loop.execute(() -> tell(started, arrival)));
+                    return new byte[0];
+                },
+                background);
+    }
+
+    private void tell(Consumer<Message> started, SnapshotReceiver.Arrival arrival) {
+        Snapshot snapshot = arrival.stored().snapshot();
+        received.put(snapshot, arrival.stored());
+        started.accept(new Message.SnapshotReceived(arrival.sender(), self, arrival.term(), snapshot));
+    }
+
+    void forgetReceived() {
+        received.clear();
+    }
+
+    void install(Snapshot snapshot) {
+        StoredSnapshot stored = received.remove(snapshot);
+        if (stored == null) {
+            throw new AssertionError(files.owner() + " must install a snapshot that it does not have: " + snapshot);
+        }
+        installing.put(snapshot, stored);
+    }
+
+    /** Thread-safe. */
+    boolean isLoading() {
+        return wanted != null;
+    }
+
+    /**
+     * Loads a snapshot after which the log on the disk begins now. One that comes during a load takes the place of the
+     * earlier one.
+     *
+     * @param old the keyspace that the group has given up
+     * @param installer is given the latest of them, on the loop
+     */
+    void load(Snapshot snapshot, Keyspace old, Consumer<Loaded> installer) {
+        boolean idle = wanted == null;
+        wanted = Objects.requireNonNull(installing.remove(snapshot));
+        if (idle) {
+            loadWhenUnpinned(old, PINS_POLLS_MAX, installer);
+        }
+    }
+
+    /** A captured snapshot keeps all of the old keyspace in memory. */
+    private void loadWhenUnpinned(Keyspace old, int pollsLeft, Consumer<Loaded> installer) {
+        if (old.isPinned() && pollsLeft > 0) {
+            loop.schedule(() -> loop.execute(() -> loadWhenUnpinned(old, pollsLeft - 1, installer)), PINS_POLL_NANOS);
+        } else {
+            loadWanted(installer);
+        }
+    }
+
+    /** If the load fails the node ends, because it has no keyspace. Its next start loads the file, or repairs it. */
+    private void loadWanted(Consumer<Loaded> installer) {
+        StoredSnapshot stored = Objects.requireNonNull(wanted);
+        background.execute(() -> {
+            try {
+                Loaded loaded = files.load(stored.file());
+                files.deleteBefore(stored);
+                loop.execute(() -> finish(stored, loaded, installer));
+            } catch (RuntimeException | Error failed) {
+                loop.execute(() -> {
+                    throw failed;
+                });
+            }
+        });
+    }
+
+    private void finish(StoredSnapshot stored, Loaded loaded, Consumer<Loaded> installer) {
+        if (stored.equals(wanted)) {
+            wanted = null;
+            installer.accept(loaded);
+        } else {
+            loop.execute(() -> loadWanted(installer)); // in a task of its own, which does not hold that keyspace
+        }
+    }
+}

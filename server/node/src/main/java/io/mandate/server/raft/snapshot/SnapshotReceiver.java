@@ -1,0 +1,115 @@
+package io.mandate.server.raft.snapshot;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
+import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the parts of a {@link SnapshotSender} to a file, which gets the name of a snapshot only after all of it has
+ * been read back and checked. That takes no memory for its keyspace. A first part ends any transfer before it. Used by
+ * one thread at a time.
+ */
+final class SnapshotReceiver {
+    /** A snapshot that is complete, checked and durable. */
+    record Arrival(long sender, long term, StoredSnapshot stored) {}
+
+    private record Transfer(long sender, long term, long size, SnapshotWriter writer, CRC32C checksum) {}
+
+    private final SnapshotFiles files;
+    private @Nullable Transfer transfer;
+
+    SnapshotReceiver(SnapshotFiles files) {
+        this.files = files;
+    }
+
+    /**
+     * Takes a part; returns the snapshot if it was the last one.
+     *
+     * @param checked whether the part ends with a checksum
+     * @throws IllegalArgumentException if the part or the snapshot is refused
+     */
+    Optional<Arrival> accept(byte[] part, boolean checked) {
+        int end = part.length - (checked ? Integer.BYTES : 0);
+        if (end <= SnapshotSender.HEADER_BYTES) {
+            throw new IllegalArgumentException("a part of a snapshot of " + part.length + " bytes");
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(part, 0, end);
+        try {
+            Transfer present = transferOf(bytes);
+            transfer = null;
+            if (checked) {
+                requireChecksum(present, part, end);
+            }
+            present.writer().append(bytes);
+            if (present.writer().bodyBytes() < present.size()) {
+                transfer = present;
+                return Optional.empty();
+            }
+            return Optional.of(new Arrival(present.sender(), present.term(), finish(present, checked)));
+        } catch (IOException failed) {
+            throw files.abandon(Origin.RECEIVED, failed);
+        } finally {
+            if (transfer == null) {
+                SnapshotFiles.delete(files.unfinished(Origin.RECEIVED));
+            }
+        }
+    }
+
+    /** Reads the header of a part, and returns the transfer that it begins or continues. */
+    private Transfer transferOf(ByteBuffer part) throws IOException {
+        long sender = part.getLong();
+        long term = part.getLong();
+        long offset = part.getLong();
+        long size = part.getLong();
+        Transfer present = transfer;
+        if (offset == 0 && part.remaining() <= size) {
+            transfer = null;
+            return new Transfer(
+                    sender, term, size, files.begin(Origin.RECEIVED), files.owner().checksum());
+        }
+        if (present == null
+                || present.sender() != sender
+                || present.term() != term
+                || present.size() != size
+                || present.writer().bodyBytes() != offset
+                || part.remaining() > size - offset) {
+            throw new IllegalArgumentException(
+                    "a part of a snapshot for byte " + offset + " of " + size + " does not follow the one before");
+        }
+        return present;
+    }
+
+    private void requireChecksum(Transfer present, byte[] part, int end) {
+        present.checksum().update(part, 0, end);
+        if (ByteBuffer.wrap(part).getInt(end) != (int) present.checksum().getValue()) {
+            throw new IllegalArgumentException("a part of a snapshot was damaged, or is not of " + files.owner());
+        }
+    }
+
+    private StoredSnapshot finish(Transfer complete, boolean checked) throws IOException {
+        complete.writer().finish();
+        try {
+            return files.keep(readBack(complete.writer().file(), complete.term(), checked));
+        } catch (DamagedFileException damaged) {
+            throw new IllegalArgumentException("the receiver refuses it: " + damaged.problem(), damaged);
+        }
+    }
+
+    private StoredSnapshot readBack(Path file, long senderTerm, boolean checked) {
+        try (SnapshotReader reader = SnapshotReader.open(file, files.owner())) {
+            Keyspace counters = reader.readKeyspace(KeyspaceSnapshotReader.ofCountersOnly());
+            if (!checked) {
+                UncheckedHeader.requireFitsKeyspace(reader.stored(), counters);
+                UncheckedHeader.requireFitsSender(reader.stored(), counters, senderTerm);
+            }
+            return reader.stored();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.mandate.server.raft.snapshot;
+
+import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.transport.PeerNetwork;
+import io.mandate.server.raft.transport.PeerVersions;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.zip.CRC32C;
+
+/**
+ * Sends the body of a group's snapshot to other members: one part at a time, each in a call of its own, so that a slow
+ * receiver is not flooded. A part is
+ *
+ * <pre>
+ *   sender (8) | Raft term (8) | offset (8) | size of the body (8) | bytes | checksum (4)
+ * </pre>
+ *
+ * The checksum covers the cluster, the group and all parts so far. In protocol 2 a part has none. Either way a damaged
+ * file never arrives whole, because the {@link SnapshotReader} withholds its last part.
+ *
+ * <p>The file is read on the executor, which runs one task at a time.
+ */
+final class SnapshotSender {
+    static final int HEADER_BYTES = 4 * Long.BYTES;
+
+    /** What is in flight to one member, for all groups together. */
+    private static final int PARTS_BYTES = 1 << 20;
+
+    /** The timeout of one part. */
+    private static final long PART_MILLIS_MAX = 10_000;
+
+    /** The timeout of the last part, which is answered when the receiver has checked the whole snapshot. */
+    private static final long LAST_PART_MILLIS_MAX = 300_000;
+
+    private final PeerNetwork network;
+    private final long self;
+    private final SnapshotFiles files;
+    private final Executor executor;
+    private final int partBytes;
+
+    /** @param groups the number of groups of the node, which may all send at once */
+    SnapshotSender(PeerNetwork network, long self, int groups, SnapshotFiles files, Executor executor) {
+        this.network = network;
+        this.self = self;
+        this.files = files;
+        this.executor = executor;
+        this.partBytes = PARTS_BYTES / groups;
+    }
+
+    /** Completes when the member has the latest snapshot, or fails; with what the reader throws if it is damaged. */
+    CompletableFuture<Void> send(long member, long term) {
+        boolean checked = network.versionWith(member) >= PeerVersions.V3;
+        return CompletableFuture.supplyAsync(this::open, executor)
+                .thenCompose(file -> new Transfer(member, term, checked, file)
+                        .sendRest()
+                        .whenCompleteAsync((sent, failure) -> file.close(), executor));
+    }
+
+    private SnapshotReader open() {
+        return files.openCurrent().orElseThrow(() -> new IllegalStateException(files.owner() + " has no snapshot"));
+    }
+
+    private final class Transfer {
+        private final long member;
+        private final long term;
+        private final boolean checked;
+        private final SnapshotReader file;
+        private final CRC32C checksum = files.owner().checksum();
+
+        Transfer(long member, long term, boolean checked, SnapshotReader file) {
+            this.member = member;
+            this.term = term;
+            this.checked = checked;
+            this.file = file;
+        }
+
+        /** The parts are no chain of futures, whose length would grow with the file. */
+        CompletableFuture<Void> sendRest() {
+            CompletableFuture<Void> sent = new CompletableFuture<>();
+            sendNext(sent);
+            return sent;
+        }
+
+        private void sendNext(CompletableFuture<Void> sent) {
+            CompletableFuture.completedFuture(null)
+                    .thenComposeAsync(now -> call(readPart()), executor)
+                    .whenComplete((answer, failure) -> {
+                        if (failure != null) {
+                            sent.completeExceptionally(failure);
+                        } else if (file.remaining() == 0) {
+                            sent.complete(null);
+                        } else {
+                            sendNext(sent);
+                        }
+                    });
+        }
+
+        private CompletableFuture<byte[]> call(byte[] part) {
+            return network.call(
+                    member,
+                    files.owner().group(),
+                    checked ? PeerMessages.CHECKED_SNAPSHOT_PART : PeerMessages.SNAPSHOT_PART,
+                    part,
+                    file.remaining() == 0 ? LAST_PART_MILLIS_MAX : PART_MILLIS_MAX);
+        }
+
+        private byte[] readPart() {
+            int end = HEADER_BYTES + (int) Math.min(partBytes, file.remaining());
+            ByteBuffer part = ByteBuffer.allocate(end + (checked ? Integer.BYTES : 0))
+                    .putLong(self)
+                    .putLong(term)
+                    .putLong(file.bodyBytes() - file.remaining())
+                    .putLong(file.bodyBytes());
+            file.read(part.limit(end));
+            if (checked) {
+                checksum.update(part.array(), 0, end);
+                part.limit(part.capacity()).putInt((int) checksum.getValue());
+            }
+            return part.array();
+        }
+    }
+}

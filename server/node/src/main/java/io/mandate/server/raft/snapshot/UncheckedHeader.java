@@ -1,0 +1,96 @@
+package io.mandate.server.raft.snapshot;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.raft.Configuration;
+import io.mandate.raft.Entry;
+import io.mandate.raft.Position;
+import io.mandate.server.log.SegmentLog;
+import io.mandate.server.raft.Members;
+import io.mandate.server.raft.codec.EntryCodec;
+import io.mandate.server.raft.transport.PeerVersions;
+import java.util.Optional;
+
+/**
+ * Compares a snapshot's index, term and configuration with all else that is known of them. In a file of format 5, and
+ * from a member that speaks protocol 2, they have no checksum. The methods throw if the snapshot is damaged.
+ */
+final class UncheckedHeader {
+    /** More changes of a group's members than follow each other without a request in between. */
+    private static final int CONFIGURATIONS_MAX = 2 * Configuration.MEMBERS_MAX;
+
+    private UncheckedHeader() {}
+
+    /** The keyspace has a checksum, and knows the last entry with requests. Only Raft's own entries follow that. */
+    static void requireFitsKeyspace(StoredSnapshot stored, Keyspace content) {
+        Position last = stored.snapshot().last();
+        boolean fits = content.appliedIndex() == last.index()
+                ? content.appliedTerm() == last.term()
+                : content.appliedIndex() < last.index() && content.appliedTerm() <= last.term();
+        if (!fits) {
+            throw contradicted(stored, "its keyspace with " + lastApplied(content));
+        }
+        Members members = Members.of(stored.snapshot().configuration());
+        for (long member : stored.snapshot().configuration().members()) {
+            if (!members.equals(Members.NONE)
+                    && !members.contains(member)
+                    && !members.removed().contains(member)) {
+                throw SnapshotReader.damaged(stored.file(), "it has the unknown member " + Long.toHexString(member));
+            }
+        }
+    }
+
+    /** A snapshot that was received has no name to check, but each term has only one entry that starts it. */
+    static void requireFitsSender(StoredSnapshot stored, Keyspace content, long senderTerm) {
+        Position last = stored.snapshot().last();
+        if (last.term() > senderTerm) {
+            throw contradicted(stored, "its sender is in term " + senderTerm);
+        }
+        if (last.index() - content.appliedIndex() > last.term() - content.appliedTerm() + CONFIGURATIONS_MAX) {
+            throw contradicted(stored, "its requests with " + lastApplied(content));
+        }
+    }
+
+    /**
+     * Where the keyspace does not confirm the term, the log must. A log that differs would otherwise be dropped, as one
+     * that a leader's snapshot has replaced.
+     */
+    static void requireFitsLog(StoredSnapshot stored, Keyspace content, SegmentLog log, int group) {
+        Position last = stored.snapshot().last();
+        Optional<Entry> same = entry(log, group, last.index());
+        if (same.isEmpty()) {
+            if (entry(log, group, last.index() + 1)
+                    .filter(next -> next.term() < last.term())
+                    .isPresent()) {
+                throw contradicted(stored, "the next entry of the log has an earlier term");
+            }
+        } else if (same.get().term() == last.term()) {
+            requireConfigurationOfLog(stored, log, group);
+        } else if (content.appliedIndex() != last.index()) {
+            throw contradicted(stored, "the log has it in term " + same.get().term());
+        }
+    }
+
+    private static void requireConfigurationOfLog(StoredSnapshot stored, SegmentLog log, int group) {
+        for (long index = stored.snapshot().last().index(); index >= log.firstIndex(group); index--) {
+            if (entry(log, group, index).orElseThrow().content() instanceof Configuration inLog) {
+                if (!inLog.equals(stored.snapshot().configuration())) {
+                    throw SnapshotReader.damaged(stored.file(), "its members are not those of entry " + index);
+                }
+                return;
+            }
+        }
+    }
+
+    private static Optional<Entry> entry(SegmentLog log, int group, long index) {
+        return log.read(group, index).map(entry -> EntryCodec.read(index, entry, PeerVersions.SUPPORTED));
+    }
+
+    private static String lastApplied(Keyspace content) {
+        return "entry " + content.appliedIndex() + " of term " + content.appliedTerm();
+    }
+
+    private static RuntimeException contradicted(StoredSnapshot stored, String other) {
+        return SnapshotReader.damaged(
+                stored.file(), "it ends with entry " + stored.snapshot().last() + ", but " + other);
+    }
+}
