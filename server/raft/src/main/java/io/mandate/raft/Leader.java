@@ -412,8 +412,17 @@ final class Leader implements Role {
     void connected(long member) {
         Progress progress = others.get(member);
         if (progress != null && progress.state() != Progress.State.SNAPSHOT) {
+            recount(progress);
             progress.probe(progress.nextIndex());
         }
+    }
+
+    /**
+     * The member may have restarted on an older disk, and reminders name only committed entries. So it must acknowledge
+     * the others again before they are committed on its word.
+     */
+    private void recount(Progress progress) {
+        progress.hasAtMost(log.committedIndex());
     }
 
     /** Asks the first of these voters that has the most of the log to campaign, so that nobody waits for a timeout. */

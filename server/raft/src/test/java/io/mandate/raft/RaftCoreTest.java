@@ -194,6 +194,20 @@ class RaftCoreTest {
                 .containsExactly(Position.ZERO);
     }
 
+    @Test
+    void whatAMemberAcknowledgedBeforeItConnectedAnewCommitsNothing() {
+        RaftCore leader = leader();
+        leader.propose(new Text("a"));
+        Ready unwritten = leader.ready().orElseThrow();
+        leader.receive(new AppendResponse(3, 1, 3, 1, 2, 0, false));
+        leader.connected(3);
+        leader.persisted(unwritten.number());
+        assertThat(leader.status().committedIndex()).isEqualTo(1);
+
+        leader.receive(new AppendResponse(3, 1, 3, 2, 2, 0, false));
+        assertThat(leader.status().committedIndex()).isEqualTo(2);
+    }
+
     private static void assertTheReadWaitsForAnAnswer(RaftCore leader) {
         assertThat(turn(leader))
                 .as("nobody has answered since the read began")
