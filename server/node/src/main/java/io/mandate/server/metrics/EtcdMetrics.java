@@ -59,6 +59,11 @@ public final class EtcdMetrics {
                 "Messages to other nodes that could not be sent.",
                 Labels.NONE,
                 () -> (double) peers.failedSends());
+        metrics.counter(
+                "mandate_peer_frames_damaged_total",
+                "Frames from other nodes that did not match their checksums.",
+                Labels.NONE,
+                peers::damagedFrames);
     }
 
     private void addServer(RaftHost host) {
@@ -92,8 +97,11 @@ public final class EtcdMetrics {
                 "Times that the disk or a thread of this node was found to make no progress.",
                 Labels.NONE,
                 host.stalls()::count);
-        metrics.gauge("mandate_stalled", "Whether the disk or a thread of this node makes no progress.", Labels.NONE, () ->
-                host.stalls().worst().isPresent() ? 1 : 0);
+        metrics.gauge(
+                "mandate_stalled",
+                "Whether the disk or a thread of this node makes no progress.",
+                Labels.NONE,
+                () -> host.stalls().worst().isPresent() ? 1 : 0);
         metrics.histogram(
                 "etcd_disk_wal_fsync_duration_seconds",
                 "Durations of fsync of the log, which all groups share.",

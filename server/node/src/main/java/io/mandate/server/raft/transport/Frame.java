@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  * </pre>
  *
  * Calls and their responses have a type and an id. A frame of messages has the messages of one turn of the sender's
- * loop.
+ * loop. Each frame is made with room before it, for its {@link FrameChecksums}.
  */
 final class Frame {
     /**
@@ -58,18 +58,21 @@ final class Frame {
             throw new TransportException(
                     "a message of " + payloadBytes + " bytes is larger than a frame of " + BYTES_MAX);
         }
-        ByteBuf frame = allocator.buffer(LENGTH_BYTES + length);
+        ByteBuf frame = afterRoom(allocator.buffer(FrameChecksums.PREFIX_BYTES + LENGTH_BYTES + length));
         return frame.writeInt(length).writeByte(kind).writeByte(type).writeLong(callId);
     }
 
     /** Creates a frame of messages, to which any number can be added until {@link #finish}. */
     static ByteBuf messages(ByteBufAllocator allocator) {
-        return allocator
-                .buffer()
+        return afterRoom(allocator.buffer())
                 .writeInt(0)
                 .writeByte(KIND_MESSAGES)
                 .writeByte(0)
                 .writeLong(0);
+    }
+
+    private static ByteBuf afterRoom(ByteBuf empty) {
+        return empty.setIndex(FrameChecksums.PREFIX_BYTES, FrameChecksums.PREFIX_BYTES);
     }
 
     static void finish(ByteBuf messages) {
@@ -100,10 +103,15 @@ final class Frame {
                 .writeBytes(payload);
     }
 
-    /** Creates a hello, with the highest version in the place of the call id. */
+    /** Creates a hello for a node whose versions are not known yet. */
     static ByteBuf hello(ByteBufAllocator allocator, byte kind, PeerHello hello) {
+        return hello(allocator, kind, hello, hello.versions().highest() >= PeerVersions.V3);
+    }
+
+    /** Creates a hello, with the highest version in the place of the call id. */
+    static ByteBuf hello(ByteBufAllocator allocator, byte kind, PeerHello hello, boolean sealed) {
         ByteBuf frame = begin(allocator, kind, 0, hello.versions().highest(), hello.bytes());
         hello.write(frame);
-        return frame;
+        return sealed ? FrameChecksums.sealed(frame) : frame;
     }
 }

@@ -1,29 +1,67 @@
 package io.mandate.server.raft.transport;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
-import java.nio.ByteOrder;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.util.List;
 
-/** Splits a connection's bytes into frames. Before the handshake only a small frame is accepted. */
-final class FrameDecoder extends LengthFieldBasedFrameDecoder {
-    private int bytesMax = Frame.FIRST_BYTES_MAX;
+/**
+ * Splits a connection's bytes into frames, without their lengths, and verifies their {@link FrameChecksums}. Before the
+ * handshake only a small frame is accepted. Nothing is passed on after a frame that was refused.
+ */
+final class FrameDecoder extends ByteToMessageDecoder {
+    private final FrameChecksums checksums = new FrameChecksums();
+    private int bytesMax;
+    private boolean first = true;
+    private int prefixBytes;
+    private boolean refused;
 
     FrameDecoder() {
-        super(Frame.BYTES_MAX, 0, Frame.LENGTH_BYTES, 0, Frame.LENGTH_BYTES);
+        this(Frame.FIRST_BYTES_MAX);
     }
 
-    /** Called after the handshake. */
-    void handshakeDone() {
+    /** @param firstBytesMax the largest frame before the handshake */
+    FrameDecoder(int firstBytesMax) {
+        this.bytesMax = firstBytesMax;
+    }
+
+    /** @param withChecksums whether the frames after the handshake have them */
+    void handshakeDone(boolean withChecksums) {
         bytesMax = Frame.BYTES_MAX;
+        first = false;
+        prefixBytes = withChecksums ? FrameChecksums.PREFIX_BYTES : 0;
     }
 
     @Override
-    protected long getUnadjustedFrameLength(ByteBuf bytes, int offset, int length, ByteOrder order) {
-        long frame = super.getUnadjustedFrameLength(bytes, offset, length, order);
-        if (frame < Frame.HEADER_BYTES || frame > bytesMax) {
-            throw new TransportException("a frame of " + frame + " bytes where one of " + Frame.HEADER_BYTES + " to "
+    protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> frames) {
+        if (refused) {
+            bytes.skipBytes(bytes.readableBytes());
+        } else if (bytes.readableBytes() >= prefixBytes + Frame.LENGTH_BYTES) {
+            refused = true; // if the next line throws
+            decodeFrame(bytes, frames);
+            refused = false;
+        }
+    }
+
+    private void decodeFrame(ByteBuf bytes, List<Object> frames) {
+        int start = bytes.readerIndex();
+        if (prefixBytes > 0) {
+            checksums.requireSoundLength(bytes, start);
+        }
+        long length = bytes.getUnsignedInt(start + prefixBytes);
+        if (length < Frame.HEADER_BYTES || length > bytesMax) {
+            throw new TransportException("a frame of " + length + " bytes where one of " + Frame.HEADER_BYTES + " to "
                     + bytesMax + " is allowed");
         }
-        return frame;
+        int frameBytes = Frame.LENGTH_BYTES + (int) length;
+        if (bytes.readableBytes() < prefixBytes + frameBytes) {
+            return;
+        }
+        if (prefixBytes > 0) {
+            checksums.requireSoundFrame(bytes, start, frameBytes);
+        }
+        int sealBytes = first ? checksums.unseal(bytes, start, frameBytes) : 0;
+        frames.add(bytes.retainedSlice(start + prefixBytes + Frame.LENGTH_BYTES, (int) length - sealBytes));
+        bytes.skipBytes(prefixBytes + frameBytes);
     }
 }

@@ -39,8 +39,7 @@ public final class JoinCall {
                         if (security != null) {
                             channel.pipeline().addLast(security.connecting(channel, address));
                         }
-                        FrameDecoder decoder = new FrameDecoder();
-                        decoder.handshakeDone(); // the only frame is the response
+                        FrameDecoder decoder = new FrameDecoder(Frame.BYTES_MAX); // the only frame is the response
                         channel.pipeline().addLast(decoder, new ResponseReader(request, response));
                     }
                 })
@@ -64,7 +63,7 @@ public final class JoinCall {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            context.writeAndFlush(Frame.bytes(context.alloc(), Frame.KIND_JOIN, 0, 0, request));
+            context.writeAndFlush(FrameChecksums.sealed(Frame.bytes(context.alloc(), Frame.KIND_JOIN, 0, 0, request)));
             response.whenComplete((bytes, failure) -> context.close());
         }
 

@@ -193,7 +193,16 @@ final class PeerEndpoint {
             // a peer has connected while the transport is closing
             return;
         }
-        if (unwrapped instanceof TransportException
+        if (unwrapped instanceof FrameChecksums.DamageException) {
+            meters.damagedFrames.increment();
+            lines.take(System.nanoTime())
+                    .ifPresent(suppressed -> LOG.warn(
+                            "peer-frame-damaged from={} cause=\"{}\" suppressed={} remedy=\"if this recurs, check the"
+                                    + " network between the nodes, and their memory\"",
+                            from,
+                            unwrapped.getMessage(),
+                            suppressed));
+        } else if (unwrapped instanceof TransportException
                 || unwrapped instanceof IllegalArgumentException
                 || unwrapped instanceof IOException) {
             warnRefused(from, String.valueOf(unwrapped.getMessage()));

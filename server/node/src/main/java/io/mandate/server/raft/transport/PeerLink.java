@@ -1,6 +1,7 @@
 package io.mandate.server.raft.transport;
 
 import io.mandate.server.meter.Quoted;
+import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
 import io.mandate.server.tls.PortTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -291,10 +292,11 @@ final class PeerLink {
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
             endpoint.meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
             byte kind = frame.readByte();
-            frame.skipBytes(1); // the kind of the call
+            int type = frame.readUnsignedByte();
             long id = frame.readLong();
             if (kind == Frame.KIND_WELCOME && !welcomed) {
                 welcomed = true;
+                FrameChecksums.requireSealed(type, endpoint.hello().versions(), id);
                 welcome(context.channel(), frame, id);
             } else if (kind == Frame.KIND_REFUSED && !welcomed) {
                 String reason = Frame.text(frame);
@@ -331,7 +333,12 @@ final class PeerLink {
                         } else if (rejection.isPresent()) {
                             refuse(channel, rejection.get());
                         } else if (channel.isActive()) {
-                            decoder.handshakeDone();
+                            boolean checksums =
+                                    FrameChecksums.areUsed(endpoint.hello().versions(), highest);
+                            decoder.handshakeDone(checksums);
+                            if (checksums) {
+                                channel.pipeline().addLast(new FrameChecksums());
+                            }
                             failures = 0;
                             versions = hello.versions();
                             establishedChannel = channel;

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
 import io.mandate.server.tls.CertificateNames;
 import io.mandate.server.tls.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -138,6 +139,9 @@ final class PeerPort {
         private final FrameDecoder decoder;
         private boolean handshakeStarted;
 
+        /** Whether the other node's first frame has shown that it knows checksums. */
+        private boolean checksums;
+
         /** The member that is connected, 0 before the handshake. */
         private long member;
 
@@ -172,9 +176,12 @@ final class PeerPort {
             long id = frame.readLong();
             if (kind == Frame.KIND_HELLO && !handshakeStarted) {
                 handshakeStarted = true;
+                FrameChecksums.requireSealed(type, endpoint.hello().versions(), id);
+                checksums = FrameChecksums.areUsed(endpoint.hello().versions(), id);
                 handshake(context, frame, id);
             } else if (kind == Frame.KIND_JOIN && !handshakeStarted) {
                 handshakeStarted = true;
+                checksums = type == FrameChecksums.SEALED;
                 join(context, frame);
             } else if (member != 0 && kind == Frame.KIND_MESSAGES) {
                 endpoint.received(member, frame);
@@ -207,15 +214,19 @@ final class PeerPort {
             byte[] request = new byte[frame.readableBytes()];
             frame.readBytes(request);
             endpoint.join(request)
-                    .whenComplete((response, failure) -> context.writeAndFlush(
+                    .whenComplete((response, failure) -> context.writeAndFlush(first(
                                     response == null
                                             ? Frame.text(
                                                     context.alloc(),
                                                     Frame.KIND_FAILURE,
                                                     0,
                                                     String.valueOf(failure.getMessage()))
-                                            : Frame.bytes(context.alloc(), Frame.KIND_RESPONSE, 0, 0, response))
+                                            : Frame.bytes(context.alloc(), Frame.KIND_RESPONSE, 0, 0, response)))
                             .addListener(ChannelFutureListener.CLOSE));
+        }
+
+        private ByteBuf first(ByteBuf frame) {
+            return checksums ? FrameChecksums.sealed(frame) : frame;
         }
 
         private void handshake(ChannelHandlerContext context, ByteBuf frame, long highest) {
@@ -291,13 +302,17 @@ final class PeerPort {
                             String reason = failure != null ? String.valueOf(failure.getMessage()) : rejection.get();
                             reject(context, hello.memberId(), reason);
                         } else {
-                            decoder.handshakeDone();
+                            decoder.handshakeDone(checksums);
                             member = hello.memberId();
                             accepted = hello;
                             rivalsOf(hello).forEach(Channel::close);
                             members.put(context.channel(), this);
                             context.channel().closeFuture().addListener(closed -> members.remove(context.channel()));
-                            context.writeAndFlush(Frame.hello(context.alloc(), Frame.KIND_WELCOME, endpoint.hello()));
+                            context.writeAndFlush(
+                                    Frame.hello(context.alloc(), Frame.KIND_WELCOME, endpoint.hello(), checksums));
+                            if (checksums) {
+                                context.pipeline().addLast(new FrameChecksums());
+                            }
                             context.channel().config().setAutoRead(true);
                         }
                     }));
@@ -311,7 +326,7 @@ final class PeerPort {
                     rejected == 0 ? "unknown" : Long.toHexString(rejected),
                     reason);
             long id = endpoint.rules().isRemoved(rejected) ? Frame.REMOVED : 0;
-            context.writeAndFlush(Frame.text(context.alloc(), Frame.KIND_REFUSED, id, reason))
+            context.writeAndFlush(first(Frame.text(context.alloc(), Frame.KIND_REFUSED, id, reason)))
                     .addListener(ChannelFutureListener.CLOSE);
         }
 

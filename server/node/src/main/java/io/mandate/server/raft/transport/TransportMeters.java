@@ -12,6 +12,7 @@ public final class TransportMeters {
     final LongAdder sentBytes = new LongAdder();
     final LongAdder receivedBytes = new LongAdder();
     final LongAdder failedSends = new LongAdder();
+    final LongAdder damagedFrames = new LongAdder();
     final LongAdder failedHeartbeats = new LongAdder();
     private final Map<Long, Histogram> roundTrips = new ConcurrentHashMap<>();
 
@@ -34,6 +35,11 @@ public final class TransportMeters {
 
     public long receivedBytes() {
         return receivedBytes.sum();
+    }
+
+    /** The frames of other nodes that did not match their checksums. */
+    public long damagedFrames() {
+        return damagedFrames.sum();
     }
 
     public long failedSends() {

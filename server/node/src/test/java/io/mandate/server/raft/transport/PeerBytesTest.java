@@ -46,6 +46,9 @@ class PeerBytesTest {
     private static final String HELLO_OF_VERSION_TWO = "00000033" + "01" + "00" + "0000000000000002" + "4d4e4454"
             + "0002" + "000000000000002a" + "0000000000000007" + "0002" + "00000000000000010000000000000002" + "00";
 
+    /** The other node speaks this: its frames have no checksums, so malformed ones reach their readers. */
+    private static final PeerVersions TWO = new PeerVersions(2, 2);
+
     private final Queue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
     private final BlockingQueue<Long> received = new LinkedBlockingQueue<>();
     private final TestTransports transports = new TestTransports();
@@ -108,7 +111,11 @@ class PeerBytesTest {
         }
 
         Connection connected() throws IOException {
-            send(bytes(Frame.hello(HEAP, Frame.KIND_HELLO, hello(PeerVersions.SUPPORTED, 7))));
+            return connected(TWO);
+        }
+
+        Connection connected(PeerVersions versions) throws IOException {
+            send(bytes(Frame.hello(HEAP, Frame.KIND_HELLO, hello(versions, 7))));
             assertThat(read()[0]).isEqualTo(Frame.KIND_WELCOME);
             return this;
         }
@@ -170,8 +177,40 @@ class PeerBytesTest {
         }
         byte[] own = bytes(Frame.hello(HEAP, Frame.KIND_HELLO, hello(new PeerVersions(2, 3), 7)));
         byte[] old = HexFormat.of().parseHex(HELLO_OF_VERSION_TWO);
-        old[13] = 3; // the only difference: the highest version
-        assertThat(own).isEqualTo(old);
+        old[13] = 3; // the highest version
+        old[5] = FrameChecksums.SEALED; // the type and the checksum at the end, which version 2 does not read
+        old[3] += Integer.BYTES;
+        assertThat(own).startsWith(old).hasSize(old.length + Integer.BYTES);
+    }
+
+    @Test
+    void aDamagedFrameIsCountedClosesItsConnectionAndIsNotReceived() throws Exception {
+        byte[] messages =
+                bytes(new FrameChecksums().prefixed(Frame.bytes(HEAP, Frame.KIND_MESSAGES, 0, 0, new byte[] {1, 2})));
+        try (Connection other = new Connection().connected(PeerVersions.SUPPORTED)) {
+            other.send(messages);
+            assertThat(received.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(7);
+            messages[messages.length - 1] ^= 1;
+            other.send(messages);
+            assertThat(other.isClosed()).isTrue();
+        }
+        assertThat(received).isEmpty();
+        assertThat(transport.meters().damagedFrames()).isEqualTo(1);
+        assertServes();
+    }
+
+    @Test
+    void aDamagedHelloIsNotAnswered() throws Exception {
+        // The flag of the seal; version 3 becomes 2; the incarnation, which would be stored for ever.
+        for (int at : new int[] {5, 13, 40}) {
+            byte[] hello = bytes(Frame.hello(HEAP, Frame.KIND_HELLO, hello(PeerVersions.SUPPORTED, 7)));
+            hello[at] ^= 1;
+            try (Connection other = new Connection()) {
+                other.send(hello);
+                assertThatThrownBy(other::read).isInstanceOfAny(EOFException.class, SocketException.class);
+            }
+        }
+        assertThat(transport.meters().damagedFrames()).isEqualTo(3);
     }
 
     /** 5c16062 calls its protocol 2 as well, but names no highest version. */
@@ -288,8 +327,7 @@ class PeerBytesTest {
         /** A node that accepts the connection, and then sends a response. */
         static RespondingNode welcoming(byte[] response) throws IOException {
             RespondingNode node = new RespondingNode();
-            node.responses.add(
-                    bytes(Frame.hello(HEAP, Frame.KIND_WELCOME, hello(PeerVersions.SUPPORTED, node.port()))));
+            node.responses.add(bytes(Frame.hello(HEAP, Frame.KIND_WELCOME, hello(TWO, node.port()))));
             node.responses.add(response);
             node.start();
             return node;
