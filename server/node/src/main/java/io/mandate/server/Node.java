@@ -129,7 +129,8 @@ public final class Node implements AutoCloseable {
 
     private EtcdApi.Group group(RaftReplica replica) {
         int groups = options.raft().groups();
-        AnswerLimits answers = AnswerLimits.of(replica.memory(), groups, options.raft().requestBytesMax());
+        AnswerLimits answers =
+                AnswerLimits.of(replica.memory(), groups, options.raft().requestBytesMax());
         WatchHub hub = new WatchHub(
                 replica::keyspace, options.watches().share(groups), answers.readBytesMax(), System::nanoTime);
         replica.addListener(hub);
@@ -153,6 +154,12 @@ public final class Node implements AutoCloseable {
                 options.dataDirectory(),
                 options.initialCluster(),
                 options.raft().groups());
+        if (options.raft().writeBytesMax() < options.raft().requestBytesMax()) {
+            LOG.warn(
+                    "write-limit-lowered max-request-bytes={} write-bytes-max={} cause=\"the log holds no more\"",
+                    options.raft().requestBytesMax(),
+                    options.raft().writeBytesMax());
+        }
         try {
             return open(options, null);
         } catch (DamagedFileException damage) {

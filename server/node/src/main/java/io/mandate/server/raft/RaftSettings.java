@@ -24,6 +24,9 @@ public record RaftSettings(
     /** The upper bound of {@code requestBytesMax}: a request must fit into one message between nodes, with a margin. */
     public static final int REQUEST_BYTES_LIMIT = 32 << 20;
 
+    /** The largest write, whatever {@code requestBytesMax} says: a record of the log holds 16 MiB, with its headers. */
+    public static final int WRITE_BYTES_LIMIT = (16 << 20) - (1 << 10);
+
     public static final long HEARTBEAT_MILLIS_MIN = 10;
 
     /**
@@ -87,6 +90,11 @@ public record RaftSettings(
      */
     public static long defaultHeartbeatMillis(long electionTimeoutMillis) {
         return Math.max(HEARTBEAT_MILLIS_MIN, electionTimeoutMillis / 4);
+    }
+
+    /** The largest encoded request that goes into the log. */
+    public int writeBytesMax() {
+        return Math.min(requestBytesMax, WRITE_BYTES_LIMIT);
     }
 
     /** The timeout of a request, which then fails with TIMED_OUT or NO_LEADER. */

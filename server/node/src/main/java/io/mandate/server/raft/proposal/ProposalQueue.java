@@ -105,10 +105,10 @@ public final class ProposalQueue {
 
     /** Adds a proposal, or fails it because of a limit, which its failure names. */
     public void add(Proposal proposal) {
-        if (proposal.bytes > settings.requestBytesMax()) {
+        if (proposal.bytes > settings.writeBytesMax()) {
             proposal.refuse(new ReplicationException(
                     Kind.REQUEST_TOO_LARGE,
-                    "a request of " + proposal.bytes + " bytes is above the limit of " + settings.requestBytesMax()));
+                    "a request of " + proposal.bytes + " bytes is above the limit of " + settings.writeBytesMax()));
         } else if (!pending.admit(proposal.weight, proposal.isUrgent())) {
             proposal.refuse(new ReplicationException(
                     Kind.TOO_MANY_REQUESTS, pending.limits() + ", are waiting on this node: retry later"));
@@ -292,7 +292,9 @@ public final class ProposalQueue {
         failAll(ReplicationException.stopping());
     }
 
-    /** Fails the requests that wait now. Those in the log may still be applied, so the failure must be indeterminate. */
+    /**
+     * Fails the requests that wait now. Those in the log may still be applied, so the failure must be indeterminate.
+     */
     public void failAll(ReplicationException failure) {
         takeAdded();
         for (Proposal next = pollWaiting(); next != null; next = pollWaiting()) {
