@@ -2,16 +2,25 @@ package io.mandate.cli.node;
 
 import io.mandate.cli.support.ExitCode;
 import io.mandate.cli.support.NodeException;
+import io.mandate.cli.support.NonBlockingOutput;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.IdentityException;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Runs one node in this process. */
 final class NodeRun {
+    /** Twice what an orderly stop may take. */
+    private static final long STOP_SECONDS_MAX = 10;
+
+    private static final long LAST_LINES_MILLIS_MAX = 1_000;
+
     private NodeRun() {}
 
     /** Returns the exit code when the node was stopped by SIGTERM or SIGINT, or removed from its cluster. */
@@ -23,18 +32,22 @@ final class NodeRun {
         } catch (IdentityException | DamagedFileException | IOException | UncheckedIOException refused) {
             throw new NodeException(String.valueOf(refused.getMessage()));
         }
+        NonBlockingOutput log = NonBlockingOutput.to(System.err);
+        System.setErr(new PrintStream(log, true, Charset.defaultCharset()));
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> {
-                            node.close();
+                            stop(node);
+                            log.drain(LAST_LINES_MILLIS_MAX);
                             end.complete(ExitCode.OK);
                         },
                         "shutdown"));
         node.ready()
-                .thenRun(() -> System.out.println("ready to serve client requests name=" + options.name()
+                .thenRunAsync(() -> System.out.println("ready to serve client requests name=" + options.name()
                         + " client-urls=" + options.listenClientUrls()));
         node.failure().thenAccept(why -> {
             System.err.println("mandate: the node has failed and is stopping: " + why);
+            log.drain(LAST_LINES_MILLIS_MAX);
             Runtime.getRuntime().halt(ExitCode.FAILED);
         });
         node.removal().thenAccept(why -> {
@@ -44,5 +57,16 @@ final class NodeRun {
             end.complete(ExitCode.REMOVED);
         });
         return end.join();
+    }
+
+    /** The process ends even if a thread is stuck that the node waits for: what it has acknowledged is on the disk. */
+    private static void stop(Node node) {
+        boolean stopped = CompletableFuture.runAsync(node::close, task -> new Thread(task, "stopping").start())
+                .thenApply(done -> true)
+                .completeOnTimeout(false, STOP_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
+        if (!stopped) {
+            System.err.println("mandate: the node has not stopped within " + STOP_SECONDS_MAX + " s, and ends now");
+        }
     }
 }
