@@ -163,8 +163,8 @@ public final class EtcdApi implements AutoCloseable {
             RequireLeaderStreams requireLeaderStreams,
             EtcdApiOptions options,
             ScheduledExecutorService scheduler) {
-        List<ServerInterceptor> innermostFirst =
-                new ArrayList<>(List.of(new RequestMetadata(group.replica, replicas.size()), electionWaits.get(number)));
+        List<ServerInterceptor> innermostFirst = new ArrayList<>(
+                List.of(new RequestMetadata(group.replica, replicas.size()), electionWaits.get(number)));
         if (audit != null) {
             innermostFirst.add(new AuditInterceptor(audit, access, number));
         }
@@ -185,11 +185,17 @@ public final class EtcdApi implements AutoCloseable {
                                 reads.get(number)),
                         new WatchService(hub, replica, access, headers, requireLeaderStreams, messageBytesMax),
                         new LeaseService(
-                                replica, group.keeper, access, headers, writes, requireLeaderStreams, answers, largeReads),
+                                replica,
+                                group.keeper,
+                                access,
+                                headers,
+                                writes,
+                                requireLeaderStreams,
+                                answers,
+                                largeReads),
                         new ClusterService(replicas.get(0), members, access, headers),
                         new MaintenanceService(replica, replicas, members, access, headers, largeReads),
-                        new AuthService(
-                                replicas, writesTo(replicas.get(0)), access, logins, headers),
+                        new AuthService(replicas, writesTo(replicas.get(0)), access, logins, headers),
                         new ElectionService(replica, hub, access, headers, writes, requireLeaderStreams),
                         new LockService(replica, hub, access, headers, writes, requireLeaderStreams),
                         consoles.service(replica, group.keeper),

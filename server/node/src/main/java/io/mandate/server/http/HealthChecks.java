@@ -49,10 +49,11 @@ final class HealthChecks {
 
     /** Whether a linearizable read succeeds. */
     static CompletableFuture<String> linearizableRead(Replica replica) {
-        return stallOf(replica).orElseGet(() -> replica.readBarrier()
-                .copy() // the timeout must not affect other callers of the same barrier
-                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .handle((read, failure) -> failure == null ? OK : reason(failure)));
+        return stallOf(replica)
+                .orElseGet(() -> replica.readBarrier()
+                        .copy() // the timeout must not affect other callers of the same barrier
+                        .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .handle((read, failure) -> failure == null ? OK : reason(failure)));
     }
 
     /** Whether this node makes progress and can read its local data, which may be stale. */

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * {@code /health} as in etcd: checks alarms ({@code ?exclude=NOSPACE} ignores one) and stalls, then whether there is a leader,
- * then whether a read succeeds. {@code ?serializable=true} checks this node only, so neither of the latter two. All
- * groups are checked, or the one that {@code ?group=N} names.
+ * {@code /health} as in etcd: checks alarms ({@code ?exclude=NOSPACE} ignores one) and stalls, then whether there is a
+ * leader, then whether a read succeeds. {@code ?serializable=true} checks this node only, so neither of the latter two.
+ * All groups are checked, or the one that {@code ?group=N} names.
  */
 final class HealthPage implements Page {
     private final List<? extends Replica> replicas;

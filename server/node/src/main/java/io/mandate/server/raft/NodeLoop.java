@@ -19,8 +19,8 @@ public interface NodeLoop {
 
     /**
      * Makes a call that is quick as a rule, but may block, without a change of threads; {@code then} runs on the loop
-     * after it. The call must not touch what is confined to the loop, which may go on meanwhile. Called on the loop, and
-     * not again before {@code then} runs.
+     * after it. The call must not touch what is confined to the loop, which may go on meanwhile. Called on the loop,
+     * and not again before {@code then} runs.
      */
     default void executeBlocking(Runnable call, Runnable then) {
         execute(() -> {

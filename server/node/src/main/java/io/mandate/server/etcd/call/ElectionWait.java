@@ -108,7 +108,10 @@ public final class ElectionWait implements ServerInterceptor {
 
     /** A failure ends its own call only, as it would on the thread of the connection. */
     private static <ReqT, RespT> void start(
-            HeldCall<ReqT> listener, ServerCall<ReqT, RespT> call, Metadata metadata, ServerCallHandler<ReqT, RespT> next) {
+            HeldCall<ReqT> listener,
+            ServerCall<ReqT, RespT> call,
+            Metadata metadata,
+            ServerCallHandler<ReqT, RespT> next) {
         try {
             if (!call.isCancelled()) {
                 listener.start(() -> next.startCall(call, metadata));

@@ -146,8 +146,9 @@ public final class EtcdErrors {
     }
 
     private static Status tooLarge(long bytesMax, String remedy) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("mandate: the answer would be larger than " + bytesMax
-                + " bytes (keys, values, and " + AnswerSize.KEY_VALUE_BYTES + " bytes for each)" + remedy + OR_MORE_HEAP);
+        return Status.RESOURCE_EXHAUSTED.withDescription(
+                "mandate: the answer would be larger than " + bytesMax + " bytes (keys, values, and "
+                        + AnswerSize.KEY_VALUE_BYTES + " bytes for each)" + remedy + OR_MORE_HEAP);
     }
 
     public static Status of(ReplicationException.Kind kind) {

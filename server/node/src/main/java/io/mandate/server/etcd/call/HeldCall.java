@@ -29,7 +29,8 @@ final class HeldCall<ReqT> extends ServerCall.Listener<ReqT> {
         });
     }
 
-    private synchronized @Nullable Consumer<ServerCall.Listener<ReqT>> nextOrPassTo(ServerCall.Listener<ReqT> listener) {
+    private synchronized @Nullable Consumer<ServerCall.Listener<ReqT>> nextOrPassTo(
+            ServerCall.Listener<ReqT> listener) {
         if (events.isEmpty()) {
             started = listener;
         }

@@ -105,11 +105,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             response.addErrors(EtcdErrors.NO_LEADER.getDescription());
             // A restarted node applies its log only when a leader says what is committed, and looks empty until then.
             if (!replica.hasCaughtUp() && replica.loggedIndex() > status.appliedIndex()) {
-                response.addErrors("revision unknown until there is a leader: the log reaches index "
-                        + replica.loggedIndex());
+                response.addErrors(
+                        "revision unknown until there is a leader: the log reaches index " + replica.loggedIndex());
             }
         }
-        replica.stall().ifPresent(stall -> response.addErrors(EtcdErrors.of(stall).getDescription()));
+        replica.stall()
+                .ifPresent(stall -> response.addErrors(EtcdErrors.of(stall).getDescription()));
         keyspace.alarms()
                 .forEach(alarm -> response.addErrors(
                         "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + wire(alarm.kind()) + " "));

@@ -39,7 +39,13 @@ public final class LockService extends LockGrpc.LockImplBase {
     private final RequireLeaderStreams streams;
     private final WaitingCalls waiting = new WaitingCalls(WaitingCalls.MAX);
 
-    public LockService(Replica replica, WatchHub hub, AccessControl access, Headers headers, Writes writes, RequireLeaderStreams streams) {
+    public LockService(
+            Replica replica,
+            WatchHub hub,
+            AccessControl access,
+            Headers headers,
+            Writes writes,
+            RequireLeaderStreams streams) {
         this.streams = streams;
         this.writes = writes;
         this.replica = replica;

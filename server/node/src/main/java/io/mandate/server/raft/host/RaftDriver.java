@@ -116,7 +116,8 @@ public final class RaftDriver {
         this.placement = new LeaderPlacement(self, network, tasks, groups, probe);
         PeerFrames outgoing = new PeerFrames(network, loop);
         this.frames = outgoing;
-        long sampleNanosMax = TimeUnit.MILLISECONDS.toNanos(2 * options.settings().electionTimeoutMillis());
+        long sampleNanosMax =
+                TimeUnit.MILLISECONDS.toNanos(2 * options.settings().electionTimeoutMillis());
         this.writes = new LogWrites(tasks, logWriter, sampleNanosMax, steps -> written(outgoing, steps), this::resume);
         this.detector = new StallDetector(options, network, tasks, groups, writes);
     }

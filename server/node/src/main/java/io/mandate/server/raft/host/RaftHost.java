@@ -148,7 +148,8 @@ public final class RaftHost implements AutoCloseable {
         admission.consult(driver.peers());
         driver.watch("snapshots", StallDetector.Duty.BACKGROUND, watchedBackground);
         driver.watch("peer-events", StallDetector.Duty.PEERS, transport.events());
-        this.watchdog = new LoopWatchdog(loop, driver.stalls(), options.settings().electionTimeoutMillis());
+        this.watchdog =
+                new LoopWatchdog(loop, driver.stalls(), options.settings().electionTimeoutMillis());
     }
 
     /** One task at a time, on a thread that ends when there is none for a while. */
@@ -378,7 +379,8 @@ public final class RaftHost implements AutoCloseable {
             }
             identity.close();
         };
-        boolean released = CompletableFuture.runAsync(release, task -> CLOSERS.newThread(task).start())
+        boolean released = CompletableFuture.runAsync(
+                        release, task -> CLOSERS.newThread(task).start())
                 .thenApply(done -> true)
                 .completeOnTimeout(false, DISK_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .join();

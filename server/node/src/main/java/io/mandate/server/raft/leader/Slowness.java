@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
  * The call by which members learn who is fit to lead. A member's slowness is the time, in nanoseconds, that a write of
  * its log takes at present, or for which another of its threads is blocked. Thread-safe.
  *
- * <p>An empty request only asks whether the member runs, and a stalled member fails it. From protocol 3 on, a request of
- * one byte asks for the slowness, which is answered in eight.
+ * <p>An empty request only asks whether the member runs, and a stalled member fails it. From protocol 3 on, a request
+ * of one byte asks for the slowness, which is answered in eight.
  */
 public final class Slowness {
     /** The slowness of a member that is stalled. */

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * quick fsync costs no context switch, and one that never returns does not silence the connections on the loop.
  *
  * <p>The thread makes a call between two rounds of the loop, when no handler and no task is under way, and gives up the
- * loop for that time. A stand-in that {@link #relieve} starts takes it, and gives it back at the end of a round when the
- * call has returned. Only the thread that has the loop is {@linkplain #inEventLoop in the event loop}, and each change
- * goes through an atomic reference, so what is confined to the loop needs no lock.
+ * loop for that time. A stand-in that {@link #relieve} starts takes it, and gives it back at the end of a round when
+ * the call has returned. Only the thread that has the loop is {@linkplain #inEventLoop in the event loop}, and each
+ * change goes through an atomic reference, so what is confined to the loop needs no lock.
  */
 public final class RelievedEventLoop extends SingleThreadIoEventLoop implements Watched {
     /** Netty's default for the tasks of one round. */

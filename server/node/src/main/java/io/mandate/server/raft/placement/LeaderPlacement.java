@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Moves groups to their preferred leaders, and transfers leadership when this node stops. A member that lags, or that
- * is stalled, paused or cut off, would delay the group's writes, so it is not chosen. {@link #tick} runs on the node's loop.
+ * is stalled, paused or cut off, would delay the group's writes, so it is not chosen. {@link #tick} runs on the node's
+ * loop.
  */
 public final class LeaderPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderPlacement.class);

@@ -7,11 +7,23 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 
-/** The disk of a member's log, whose fsyncs can be made to hang. As with a real file, closing then waits too. */
+/**
+ * The disk of a member's log, whose fsyncs or reads can be made to hang. As with a real file, closing then waits too.
+ */
 final class HangingDisk {
     private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
+    private volatile String hanging = "force";
 
     void hang() {
+        hang("force");
+    }
+
+    void hangReads() {
+        hang("read");
+    }
+
+    private void hang(String method) {
+        hanging = method;
         resumed = new CompletableFuture<>();
     }
 
@@ -25,7 +37,7 @@ final class HangingDisk {
 
     private <T> T wrap(Class<T> type, T real) {
         InvocationHandler calls = (proxy, method, arguments) -> {
-            if (method.getName().equals("force") || method.getName().equals("close")) {
+            if (method.getName().equals(hanging) || method.getName().equals("close")) {
                 resumed.join();
             }
             try {

@@ -9,8 +9,9 @@ import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.loop.Stall;
-import io.mandate.server.loop.WatchedExecutor;
+import io.mandate.server.loop.WorkerLoop;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
@@ -81,17 +82,52 @@ class StallTest {
     @Test
     void aLeaderWhoseLeaseThreadIsBlockedGivesWay() {
         CompletableFuture<Void> unblocked = new CompletableFuture<>();
-        try (TestCluster cluster = cluster(3)) {
+        try (TestCluster cluster = cluster(3);
+                SharedEventLoop thread = SharedEventLoop.start("lease-keeper")) {
             RaftReplica stalled = cluster.leader();
-            WatchedExecutor thread = new WatchedExecutor(task -> new Thread(task).start());
             cluster.host(id(stalled)).watch("lease-keeper", thread);
 
-            thread.execute(unblocked::join);
+            thread.register(new WorkerLoop.Worker() {
+                @Override
+                public void run() {
+                    unblocked.join();
+                }
+
+                @Override
+                public long idleNanos() {
+                    return Long.MAX_VALUE;
+                }
+
+                @Override
+                public void failed(Throwable bug) {}
+            });
 
             successorOf(stalled, cluster);
             assertThat(stalled.stall()).contains(new Stall("lease-keeper", true));
         } finally {
             unblocked.complete(null);
+        }
+    }
+
+    @Test
+    void aLeaderThatCannotReadWhatAMemberLacksGivesWayButServesItsClients() {
+        try (TestCluster cluster = cluster(3)) {
+            long behind = id(cluster.follower());
+            cluster.stop(behind);
+            for (int megabytes = 0; megabytes < 7; megabytes++) { // more than a leader keeps in memory
+                cluster.put(0, "large", "x".repeat(1 << 20));
+            }
+            cluster.put(0, "last", "1");
+            RaftReplica stalled = cluster.leader();
+            cluster.disk(id(stalled)).hangReads();
+
+            cluster.start(behind, false);
+
+            successorOf(stalled, cluster);
+            assertThat(TestCluster.readWhileLeadersMove(cluster.get(behind), "last"))
+                    .isEqualTo("1");
+            assertThat(stalled.stall()).contains(new Stall("snapshots", false));
+            assertThat(TestCluster.readWhileLeadersMove(stalled, "last")).isEqualTo("1");
         }
     }
 
@@ -102,14 +138,17 @@ class StallTest {
             TestCluster.put(leader, "a", "0");
             cluster.all().forEach(replica -> TestCluster.read(replica, "a"));
             long term = leader.term();
-            List<HangingDisk> disks =
-                    cluster.all().stream().map(replica -> cluster.disk(id(replica))).toList();
+            List<HangingDisk> disks = cluster.all().stream()
+                    .map(replica -> cluster.disk(id(replica)))
+                    .toList();
             disks.forEach(HangingDisk::hang);
 
             write(leader);
 
-            eventually("all to report a stall", () -> cluster.all().stream()
-                    .allMatch(replica -> replica.stall().isPresent()));
+            eventually(
+                    "all to report a stall",
+                    () -> cluster.all().stream()
+                            .allMatch(replica -> replica.stall().isPresent()));
             for (RaftReplica replica : cluster.all()) {
                 assertThat(TestCluster.read(replica, "a")).isEqualTo("0");
                 assertThat(replica.stall()).contains(new Stall("log-writer", false));
