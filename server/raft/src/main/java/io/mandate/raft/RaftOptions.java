@@ -48,6 +48,24 @@ public record RaftOptions(
         }
     }
 
+    /**
+     * These options for a member with less memory.
+     *
+     * @param entryBytesMax the memory for the group's entries
+     * @param unsentBytesMax what the connection to a member holds; it loses messages beyond that
+     */
+    public RaftOptions within(long entryBytesMax, long unsentBytesMax) {
+        long half = Math.max(1, entryBytesMax / 2);
+        return new RaftOptions(
+                electionTimeoutNanos,
+                heartbeatNanos,
+                candidateOffset,
+                messageBytesMax,
+                Math.min(inFlightBytesMax, Math.max(1, unsentBytesMax / 2)),
+                Math.min(memoryBytesMax, half),
+                Math.min(uncommittedBytesMax, half));
+    }
+
     /** Options with the default limits of sizes. */
     public static RaftOptions of(long electionTimeoutNanos, long heartbeatNanos, int candidateOffset) {
         return new RaftOptions(

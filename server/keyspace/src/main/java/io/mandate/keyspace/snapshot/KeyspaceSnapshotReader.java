@@ -67,6 +67,11 @@ public final class KeyspaceSnapshotReader {
         }
     }
 
+    /** The size of the data that were read so far, as the space quota counts it. */
+    public long sizeBytes() {
+        return state.sizeBytes();
+    }
+
     /**
      * Returns the state after the whole snapshot was read.
      *

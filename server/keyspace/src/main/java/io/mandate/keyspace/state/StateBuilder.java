@@ -24,6 +24,11 @@ public final class StateBuilder {
         this.state = new State(limits);
     }
 
+    /** The size of the data so far. */
+    public long sizeBytes() {
+        return state.sizeBytes();
+    }
+
     public void addMember(Member member) {
         members.add(member);
     }

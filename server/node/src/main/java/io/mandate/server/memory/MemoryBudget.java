@@ -14,6 +14,9 @@ public record MemoryBudget(long heapBytes, long directBytes) {
     /** So many answers are built at a time. */
     public static final int ANSWERS_AT_ONCE = 2;
 
+    private static final int COLLECT_PERCENT = 92;
+    private static final int FULL_PERCENT = 88;
+
     public MemoryBudget {
         if (heapBytes < Share.PARTS || directBytes < Share.PARTS) {
             throw new IllegalArgumentException("a budget of " + heapBytes + " bytes of heap and " + directBytes
@@ -41,14 +44,59 @@ public record MemoryBudget(long heapBytes, long directBytes) {
         return new Allowance(share, bytes(share));
     }
 
+    /** The space quota of a node that is configured with {@code wantedBytes}. */
+    public long quotaBytes(long wantedBytes) {
+        return Math.min(wantedBytes, bytes(Share.DATA));
+    }
+
     /** The heap that one answer may take: its keys and values, and the objects that hold them. */
     public long answerBytesMax() {
         return Math.min(Integer.MAX_VALUE / 2, Math.min(bytes(Share.ANSWERS), bytes(Share.UNSENT)) / ANSWERS_AT_ONCE);
     }
 
-    /** The launcher's option for a heap that holds so much data. Some collectors keep a thirtieth of a heap free. */
-    public static String optionFor(long dataBytes) {
+    /** What may wait to be sent to one other member, of the four that a cluster of five has. */
+    public int peerBytesMax() {
+        return (int) Math.min(32 << 20, bytes(Share.PEERS) / 4);
+    }
+
+    /** How many things of a size a share holds, up to {@code wanted}, and at least one. */
+    public int count(Share share, int bytesOfEach, int wanted) {
+        return (int) Math.max(1, Math.min(wanted, bytes(share) / bytesOfEach));
+    }
+
+    /**
+     * Ends the loading or the growth of data before the JVM runs out of memory. Data within their share always pass.
+     * Beyond it the heap itself decides, because the size of the data overstates tombstones several times, and what a
+     * node has held it must load again.
+     *
+     * @param groupBytes the size of the data of one of so many groups, so far
+     * @throws NotEnoughMemoryException if the heap is nearly full after a collection
+     */
+    public void requireRoomFor(long groupBytes, int groups) {
+        if (groupBytes <= bytes(Share.DATA) / groups || !isHeapAbove(COLLECT_PERCENT)) {
+            return;
+        }
+        System.gc();
+        if (isHeapAbove(FULL_PERCENT)) {
+            throw new NotEnoughMemoryException("the data do not fit into the heap of " + (heapBytes >> 20)
+                    + " MB: they are at least " + (groupBytes * groups >> 20) + " MB. Use the heap of the other members,"
+                    + " which is twice their quota, and at least " + optionFor(groupBytes * groups));
+        }
+    }
+
+    private static boolean isHeapAbove(int percent) {
+        Runtime jvm = Runtime.getRuntime();
+        return jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 100 * percent;
+    }
+
+    /** The heap that holds so much data. Some collectors keep a thirtieth of it free, so this is a sixteenth more. */
+    public static long heapMegabytesFor(long dataBytes) {
         long megabytes = (dataBytes >> 20) * (Share.PARTS / Share.DATA.parts);
-        return "MANDATE_JAVA_OPTS=-Xmx" + (megabytes + megabytes / 16 + 1) + "m";
+        return megabytes + megabytes / 16 + 1;
+    }
+
+    /** The launcher's option for {@link #heapMegabytesFor}. */
+    public static String optionFor(long dataBytes) {
+        return "MANDATE_JAVA_OPTS=-Xmx" + heapMegabytesFor(dataBytes) + "m";
     }
 }

@@ -12,19 +12,23 @@ public enum Share {
     /** Streams, and campaigns and locks that wait. */
     STREAMS("streams, campaigns and locks", true, 3),
     WATCHERS("watchers", true, 3),
-    CONNECTIONS("connections", true, 4),
-    /** The calls that have one answer, without the bytes of large requests. */
-    CALLS("calls in progress", true, 1),
-    /** Large requests, from their arrival to their answer. */
+    CONNECTIONS("connections", true, 3),
+    /** The calls that have one answer. */
+    CALLS("calls in progress", true, 2),
+    /** Renewals in flight, beyond the first few of each stream. */
+    RENEWALS("renewals in progress", true, 1),
+    /** Requests that are not small, from when they are parsed to their answer. */
     REQUESTS("large requests in progress", true, 2),
     /** Proposals and log entries that are not applied yet, and the latest applied ones with their events. */
-    LOG("log entries", true, 3),
+    LOG("log entries", true, 2),
     /** Requests that have begun to arrive. */
     UNFINISHED("unfinished requests", false, 16),
+    /** Requests that wait for {@link #REQUESTS}. */
+    WAITING("large requests that wait", false, 8),
     /** Answers and events that their clients have not read yet. */
     UNSENT("answers that clients have not read", false, 16),
     /** Messages that other members have not read yet. */
-    PEERS("messages to other members", false, 16);
+    PEERS("messages to other members", false, 8);
 
     /** Shares are counted in so many parts of the heap, or of the direct memory. */
     static final int PARTS = 64;

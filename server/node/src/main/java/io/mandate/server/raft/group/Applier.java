@@ -31,6 +31,12 @@ final class Applier {
     /** The commands applied in one turn: a few milliseconds, so that heartbeats are answered in between. */
     private static final int COMMANDS_PER_TURN = 4_096;
 
+    /** The same for their bytes. What a turn has applied stays in memory until its end, whatever is trimmed. */
+    private static final int BYTES_PER_TURN = 1 << 20;
+
+    /** The steps of trimming in a turn in which entries wait for it. */
+    private static final int TRIMS_PER_TURN = 8;
+
     private record Completion(List<Proposal> proposals, List<Outcome> outcomes) {}
 
     private final GroupContext context;
@@ -113,9 +119,14 @@ final class Applier {
         if (appliedIndex >= last || snapshots.isLoading()) {
             return;
         }
+        if (!makeRoom()) {
+            return;
+        }
+        long before = appliedIndex;
         int commands = 0;
         long bytes = 0;
-        while (appliedIndex < last && commands < COMMANDS_PER_TURN) {
+        boolean isOver = false;
+        while (appliedIndex < last && !isOver) {
             for (Entry entry : log.committed(core, appliedIndex + 1)) {
                 Position position = new Position(entry.index(), entry.term());
                 if (entry.content() instanceof RequestBatch batch) {
@@ -125,11 +136,15 @@ final class Applier {
                     applyRaftsOwn(position, entry, core);
                 }
                 applied(position);
+                isOver = commands >= COMMANDS_PER_TURN || bytes >= BYTES_PER_TURN || machine.mustTrimFirst();
+                if (isOver) {
+                    break;
+                }
             }
         }
         machine.publish();
         complete();
-        if (snapshots.isDueAfter(commands, bytes)) {
+        if (snapshots.isDueAfter(appliedIndex - before, commands, bytes)) {
             save(core);
         }
         if (appliedIndex < last) {
@@ -147,6 +162,26 @@ final class Applier {
     private void save(RaftCore core) {
         Position applied = new Position(appliedIndex, appliedTerm);
         snapshots.save(core, new Snapshot(applied, core.configurationAt(appliedIndex)), machine.capture());
+    }
+
+    /** Trims if the next entry waits for that; returns whether it can be applied. */
+    private boolean makeRoom() {
+        for (int trims = 0; machine.mustTrimFirst(); trims++) {
+            if (trims == TRIMS_PER_TURN) {
+                context.loop().wake();
+                return false;
+            }
+            if (!machine.trim()) {
+                // If a snapshot or a long read pins the history, the timer's next turn tries again.
+                return !machine.mustTrimFirst();
+            }
+        }
+        return true;
+    }
+
+    /** Whether committed entries wait to be applied. */
+    boolean isBehind() {
+        return appliedIndex < committedIndex;
     }
 
     /** Returns the number of the batch's requests. */

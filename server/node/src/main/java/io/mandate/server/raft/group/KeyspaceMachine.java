@@ -10,6 +10,8 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.memory.AnswerLimits;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.raft.ApplyMeters;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.StateMachineListener;
@@ -45,7 +47,17 @@ final class KeyspaceMachine {
     /** The captures that wait for a snapshot to be loaded. */
     private final List<CompletableFuture<KeyspaceSnapshot>> captures = new ArrayList<>();
 
-    KeyspaceMachine(KeyspaceLimits limits) {
+    private final MemoryBudget memory;
+    private final int groups;
+    private final long dataBytesMax;
+
+    /** Whether the last entry has added to data that were above their share. */
+    private boolean overgrown;
+
+    KeyspaceMachine(KeyspaceLimits limits, MemoryBudget memory, int groups) {
+        this.memory = memory;
+        this.groups = groups;
+        this.dataBytesMax = memory.bytes(Share.DATA) / groups;
         this.keyspace = new Keyspace(limits);
     }
 
@@ -98,6 +110,8 @@ final class KeyspaceMachine {
                 install(keyspace); // the revision has leapt without events
             }
         }
+        overgrown = keyspace.sizeBytes() > dataBytesMax
+                && requests.stream().anyMatch(request -> request.command().growsData());
         return outcomes;
     }
 
@@ -116,6 +130,20 @@ final class KeyspaceMachine {
         if (unpublishedEvents >= Applied.EVENTS_MAX) {
             publish();
         }
+    }
+
+    /**
+     * Whether the next entry must wait until superseded history is removed. The log was admitted by nodes that had
+     * removed it, so a node that replays the log, or whose snapshot pins the history, would hold many times the quota.
+     * Deletions and compactions alone never make it wait.
+     */
+    boolean mustTrimFirst() {
+        overgrown &= keyspace.sizeBytes() > dataBytesMax;
+        if (overgrown && keyspace.trimmedRevision() >= keyspace.compactedRevision()) {
+            overgrown = false;
+            memory.requireRoomFor(keyspace.sizeBytes(), groups);
+        }
+        return overgrown;
     }
 
     /** Tells the listeners what was applied. */

@@ -13,6 +13,7 @@ import io.mandate.raft.Snapshot;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
+import io.mandate.server.memory.Share;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicationException;
@@ -46,7 +47,7 @@ import java.util.random.RandomGenerator;
  */
 public final class RaftGroup {
     private final GroupContext context;
-    private final KeyspaceMachine machine = new KeyspaceMachine(KeyspaceLimits.DEFAULT);
+    private final KeyspaceMachine machine;
     private final GroupCore core;
     private final KnownLeader leader;
     private final LeaderCalls leaderCalls;
@@ -68,6 +69,7 @@ public final class RaftGroup {
         RaftSettings settings = context.settings();
         LoopTasks loop = context.loop();
         this.context = context;
+        this.machine = new KeyspaceMachine(KeyspaceLimits.DEFAULT, context.memory(), settings.groups());
         this.core = new GroupCore(context);
         this.leader = new KnownLeader(context.self());
         this.leaderCalls = new LeaderCalls(context.network(), number, leader, settings);
@@ -79,7 +81,7 @@ public final class RaftGroup {
         this.proposer = new Proposer(context, queue, machine, leader, leaderCalls);
         this.reads = new ReadBarriers(settings.requestTimeoutMillis(), loop::nanoTime);
         this.configurations = new ConfigurationQueue(loop::wake);
-        this.snapshots = new GroupSnapshots(number, context.options(), context.network(), loop, context.background());
+        this.snapshots = new GroupSnapshots(number, context.options(), context.network(), loop, context.background(), context.memory());
         this.log = new GroupLog(context, snapshots);
         this.applier = new Applier(context, machine, log, snapshots, queue, announcer);
         this.replica =
@@ -155,8 +157,9 @@ public final class RaftGroup {
                 TimeUnit.MILLISECONDS.toNanos(context.settings().electionTimeoutMillis()),
                 TimeUnit.MILLISECONDS.toNanos(context.settings().heartbeatMillis()),
                 number());
+        long entryBytes = context.memory().bytes(Share.LOG) / context.settings().groups();
         return new RaftCore(
-                options,
+                options.within(entryBytes, context.memory().peerBytesMax()),
                 context.self(),
                 log.ballot(),
                 snapshot,
@@ -265,7 +268,7 @@ public final class RaftGroup {
 
     /** Whether something waits that can time out. */
     public boolean hasWaiting() {
-        return queue.pending() > 0 || !reads.isEmpty() || !configurations.isEmpty();
+        return queue.pending() > 0 || !reads.isEmpty() || !configurations.isEmpty() || applier.isBehind();
     }
 
     /** Whether proposals wait, and there is a leader to decide them. */

@@ -12,6 +12,7 @@ import io.mandate.server.files.Sha256;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
@@ -116,10 +117,19 @@ public final class StoppedNode implements AutoCloseable {
                 if (entry.content() instanceof RequestBatch batch) {
                     batch.requests(PeerVersions.SUPPORTED)
                             .forEach(request -> keyspace.apply(entry.index(), entry.term(), request, batch.rules(0)));
+                    trim(keyspace);
                 }
             });
         }
         return keyspace;
+    }
+
+    /** A log can hold many times the quota, if it was compacted on the way. */
+    private void trim(Keyspace keyspace) {
+        for (boolean more = true; more; ) {
+            more = keyspace.trim(Integer.MAX_VALUE);
+        }
+        MemoryBudget.ofThisJvm().requireRoomFor(keyspace.sizeBytes(), options.settings().groups());
     }
 
     /**

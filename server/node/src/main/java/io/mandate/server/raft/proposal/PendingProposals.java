@@ -27,7 +27,9 @@ final class PendingProposals {
 
     /** Has a share of the bytes, so that a group without a leader does not use them all; one request always fits. */
     PendingProposals(RaftSettings settings, MemoryBudget memory, int answerBytesMax) {
-        long shareBytes = Math.min(BYTES_MAX, memory.bytes(Share.LOG)) / settings.groups();
+        // The ports of the members bound the sum over the groups. A small write fits beside a largest one.
+        long shareBytes =
+                Math.min(BYTES_MAX / settings.groups(), memory.bytes(Share.REQUESTS) + settings.requestBytesMax());
         this.bytesMax = (int) Math.max(settings.requestBytesMax(), shareBytes);
         this.answerBytesMax = answerBytesMax;
     }

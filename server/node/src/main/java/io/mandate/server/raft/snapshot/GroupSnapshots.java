@@ -10,6 +10,8 @@ import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.FoundDamage;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.loop.LoopTasks;
@@ -51,6 +53,11 @@ public final class GroupSnapshots {
      */
     private static final int CATCHING_UP_SNAPSHOTS_MAX = 10;
 
+    /** An entry has 8 bytes in the index of the log, whose ring may be half empty, and the log spans two intervals. */
+    private static final int INDEX_BYTES = 32;
+
+    private static final long ENTRIES_MIN = 10 * TRAILING_ENTRIES;
+
     private static final long NO_ENTRY = -1;
 
     private final int group;
@@ -59,6 +66,7 @@ public final class GroupSnapshots {
     private final LoopTasks loop;
     private final Executor background;
     private final long snapshotCount;
+    private final long entriesMax;
     private final SnapshotInterval interval;
     private final SnapshotFiles files;
     private final SnapshotSender sender;
@@ -91,14 +99,15 @@ public final class GroupSnapshots {
      *
      * @param background reads and writes the files, one task at a time
      */
-    public GroupSnapshots(int group, ReplicaOptions options, PeerNetwork network, LoopTasks loop, Executor background) {
+    public GroupSnapshots(int group, ReplicaOptions options, PeerNetwork network, LoopTasks loop, Executor background, MemoryBudget memory) {
         this.group = group;
         this.self = options.memberId();
         this.network = network;
         this.loop = loop;
         this.background = background;
         this.snapshotCount = options.settings().snapshotCount();
-        this.interval = new SnapshotInterval(snapshotCount);
+        this.entriesMax = Math.max(ENTRIES_MIN, memory.bytes(Share.LOG) / INDEX_BYTES / options.settings().groups());
+        this.interval = new SnapshotInterval(snapshotCount, entriesMax);
         this.files = SnapshotFiles.of(options, group);
         this.sender = new SnapshotSender(network, self, options.settings().groups(), files, background);
         this.ofLeaders = new LeaderSnapshots(self, files, loop, background);
@@ -147,8 +156,8 @@ public final class GroupSnapshots {
     // Saving.
 
     /** Counts commands that were applied, and the bytes of their entries; returns whether a snapshot is due. */
-    public boolean isDueAfter(int appliedCommands, long entryBytes) {
-        interval.applied(appliedCommands, entryBytes);
+    public boolean isDueAfter(long appliedEntries, int appliedCommands, long entryBytes) {
+        interval.applied(appliedEntries, appliedCommands, entryBytes);
         return interval.isOver() && !saving && sending == 0;
     }
 
@@ -191,6 +200,7 @@ public final class GroupSnapshots {
         }
         long trailing = Math.min(TRAILING_ENTRIES, snapshotCount);
         long lastDropped = Math.min(snapshotIndex - trailing, Math.max(slowestMatchIndex(core), saved.element()));
+        lastDropped = Math.max(lastDropped, snapshotIndex - entriesMax);
         if (mustDrop > 0) {
             lastDropped = Math.max(lastDropped, mustDrop);
             // The log is shortened with the core's next Ready. A lone idle member has none, but for a read.

@@ -8,6 +8,7 @@ import io.mandate.raft.Snapshot;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
@@ -42,12 +43,18 @@ public final class SnapshotFiles {
     private final Path dataDirectory;
     private final Path directory;
     private final SnapshotOwner owner;
+    private final int groups;
 
     /** The latest file that this process has loaded or written, and which must therefore exist; null if none. */
     private @Nullable Path current;
 
     /** Creates the directory if it is missing. */
     SnapshotFiles(Path dataDirectory, SnapshotOwner owner) {
+        this(dataDirectory, owner, 1);
+    }
+
+    private SnapshotFiles(Path dataDirectory, SnapshotOwner owner, int groups) {
+        this.groups = groups;
         this.dataDirectory = dataDirectory;
         this.directory = dataDirectory.resolve(SNAPSHOTS).resolve(Integer.toString(owner.group()));
         this.owner = owner;
@@ -60,7 +67,7 @@ public final class SnapshotFiles {
 
     /** @param node with the id of the cluster that its data directory belongs to */
     public static SnapshotFiles of(ReplicaOptions node, int group) {
-        return new SnapshotFiles(node.dataDirectory(), new SnapshotOwner(node.clusterId(), group));
+        return new SnapshotFiles(node.dataDirectory(), new SnapshotOwner(node.clusterId(), group), node.settings().groups());
     }
 
     Path dataDirectory() {
@@ -188,7 +195,9 @@ public final class SnapshotFiles {
     /** Reads a snapshot's content. */
     Loaded load(Path file) {
         try (SnapshotReader reader = open(file)) {
-            Keyspace content = reader.readKeyspace(new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT));
+            MemoryBudget memory = MemoryBudget.ofThisJvm();
+            Keyspace content = reader.readKeyspace(
+                    new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT), bytes -> memory.requireRoomFor(bytes, groups));
             return new Loaded(reader.stored(), content);
         }
     }

@@ -18,6 +18,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -141,8 +142,12 @@ public final class SnapshotReader implements AutoCloseable {
         return bytes;
     }
 
-    /** Reads the whole body, and passes its keyspace to a reader. */
-    Keyspace readKeyspace(KeyspaceSnapshotReader reader) {
+    /**
+     * Reads the whole body, and passes its keyspace to a reader.
+     *
+     * @param grown is told the size of the data so far
+     */
+    Keyspace readKeyspace(KeyspaceSnapshotReader reader, LongConsumer grown) {
         if (headerBytes >= remaining()) {
             throw damaged("it ends before its keyspace");
         }
@@ -152,6 +157,7 @@ public final class SnapshotReader implements AutoCloseable {
             while (remaining() > 0) {
                 read(chunk.clear().limit((int) Math.min(remaining(), chunk.capacity())));
                 reader.accept(chunk.flip());
+                grown.accept(reader.sizeBytes());
             }
             return Keyspace.restore(reader);
         } catch (MalformedDataException | IllegalArgumentException malformed) {

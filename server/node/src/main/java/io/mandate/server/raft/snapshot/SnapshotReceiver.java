@@ -104,7 +104,7 @@ final class SnapshotReceiver {
 
     private StoredSnapshot readBack(Path file, long senderTerm, boolean checked) {
         try (SnapshotReader reader = SnapshotReader.open(file, files.owner())) {
-            Keyspace counters = reader.readKeyspace(KeyspaceSnapshotReader.ofCountersOnly());
+            Keyspace counters = reader.readKeyspace(KeyspaceSnapshotReader.ofCountersOnly(), bytes -> {});
             if (!checked) {
                 UncheckedHeader.requireFitsKeyspace(reader.stored(), counters);
                 UncheckedHeader.requireFitsSender(reader.stored(), counters, senderTerm);

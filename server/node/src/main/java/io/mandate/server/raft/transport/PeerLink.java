@@ -1,5 +1,6 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
 import io.mandate.server.tls.PortTls;
@@ -41,7 +42,7 @@ final class PeerLink {
      * The outbound buffer: above it, calls are refused until it has drained below half, so that a slow peer uses
      * bounded memory.
      */
-    private static final int OUTBOUND_BYTES_MAX = 32 << 20;
+    private static final int OUTBOUND_BYTES_MAX = MemoryBudget.ofThisJvm().peerBytesMax();
 
     /** Calls in flight; more than a node has under full load. */
     private static final int CALLS_MAX = 16_384;

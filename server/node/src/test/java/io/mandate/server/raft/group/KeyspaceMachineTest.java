@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.StateMachineListener;
 import io.mandate.server.raft.proposal.TestBatches;
 import java.util.ArrayList;
@@ -15,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class KeyspaceMachineTest {
-    private final KeyspaceMachine machine = new KeyspaceMachine(KeyspaceLimits.DEFAULT);
+    private final KeyspaceMachine machine = new KeyspaceMachine(KeyspaceLimits.DEFAULT, MemoryBudget.ofHeap(64_000), 1);
     private final List<String> notified = new ArrayList<>();
 
     KeyspaceMachineTest() {
@@ -34,6 +37,45 @@ class KeyspaceMachineTest {
 
     private static List<Request> puts(String... keys) {
         return List.of(keys).stream().map(key -> TestBatches.put(key).request).toList();
+    }
+
+    private void overwrite(int times) {
+        for (int i = 0; i < times; i++) {
+            machine.apply(7, 1, puts("k".repeat(1_000)), AnswerRules.local(0, false));
+        }
+    }
+
+    private void compact() {
+        machine.apply(7, 1, List.of(Request.of(new Command.Compact(machine.keyspace().revision()))), AnswerRules.local(0, false));
+    }
+
+    @Test
+    void dataAboveTheirShareGrowOnlyWhenSupersededHistoryIsRemoved() {
+        overwrite(20);
+        compact();
+        overwrite(1);
+        assertThat(machine.mustTrimFirst()).as("within the share").isFalse();
+
+        overwrite(10);
+        assertThat(machine.mustTrimFirst()).isTrue();
+        machine.trim();
+        assertThat(machine.mustTrimFirst()).isFalse();
+    }
+
+    @Test
+    void aSnapshotThatPinsTheHistoryKeepsEntriesWaitingUntilItIsClosed() {
+        KeyspaceSnapshot pinning = machine.capture();
+        overwrite(40);
+        assertThat(machine.mustTrimFirst()).as("nothing is superseded").isFalse();
+        compact();
+        assertThat(machine.mustTrimFirst()).as("nothing was added").isFalse();
+
+        overwrite(1);
+        machine.trim();
+        assertThat(machine.mustTrimFirst()).isTrue();
+        pinning.close();
+        machine.trim();
+        assertThat(machine.mustTrimFirst()).isFalse();
     }
 
     @Test
