@@ -7,6 +7,7 @@ import io.mandate.cli.support.NodeException;
 import io.mandate.cli.support.SettingException;
 import io.mandate.cli.support.Terminal;
 import io.mandate.election.store.StoreException;
+import io.mandate.server.memory.MemoryBudget;
 import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.util.concurrent.CompletionException;
@@ -43,6 +44,11 @@ final class Failures {
                 || failure instanceof NodeException
                 || failure instanceof StoreException) {
             return String.valueOf(failure.getMessage());
+        }
+        if (failure instanceof OutOfMemoryError) {
+            long heapBytes = Runtime.getRuntime().maxMemory();
+            return "the heap of " + (heapBytes >> 20) + " MB is too small. For a snapshot, use the heap of the nodes"
+                    + " that saved it; else try " + MemoryBudget.optionFor(heapBytes);
         }
         if (failure instanceof StatusRuntimeException refused) {
             return refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()

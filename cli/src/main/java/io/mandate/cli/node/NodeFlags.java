@@ -7,6 +7,8 @@ import io.mandate.server.AutoCompaction;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.etcd.call.EtcdApiOptions;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.store.etcd.Endpoint;
 import java.net.URI;
@@ -29,9 +31,6 @@ final class NodeFlags {
             NodeOptions.builder("default", Path.of("default.mandate")).build();
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeFlags.class);
-
-    /** A snapshot under way, and garbage, need as much as the data. */
-    private static final int HEAP_BYTES_PER_QUOTA_BYTE = 2;
 
     @Option(
             names = "--listen-client-urls",
@@ -232,7 +231,7 @@ final class NodeFlags {
 
     /** The data are in memory, so a larger quota would end in the loss of the node instead of a refused write. */
     static long quotaBytes(long wantedBytes, long heapBytes) {
-        long fittingBytes = heapBytes / HEAP_BYTES_PER_QUOTA_BYTE;
+        long fittingBytes = MemoryBudget.ofHeap(heapBytes).bytes(Share.DATA);
         if (wantedBytes > fittingBytes) {
             LOG.warn(
                     "quota-lowered wanted={} quota={} cause=\"the data are in memory, and the heap has {} MB:"
@@ -240,15 +239,9 @@ final class NodeFlags {
                     wantedBytes,
                     fittingBytes,
                     heapBytes >> 20,
-                    heapMegabytes(wantedBytes));
+                    MemoryBudget.heapMegabytesFor(wantedBytes));
         }
         return Math.min(fittingBytes, wantedBytes == 0 ? DEFAULTS.api().quotaBytes() : wantedBytes);
-    }
-
-    /** The heap that holds a quota. Some collectors keep a thirtieth of it free, so this is a sixteenth more. */
-    static long heapMegabytes(long quotaBytes) {
-        long megabytes = (quotaBytes >> 20) * HEAP_BYTES_PER_QUOTA_BYTE;
-        return megabytes + megabytes / 16 + 1;
     }
 
     private AutoCompaction autoCompaction() {

@@ -9,6 +9,7 @@ import io.mandate.cli.support.ExitCode;
 import io.mandate.cli.support.SettingException;
 import io.mandate.server.AutoCompaction;
 import io.mandate.server.NodeOptions;
+import io.mandate.server.memory.MemoryBudget;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -72,7 +73,7 @@ class SettingsTest {
     @Test
     void theHeapThatAWarningNamesHoldsTheQuota() {
         for (long quota : new long[] {3L << 20, 8L << 30, Long.MAX_VALUE / 4}) {
-            long usable = (NodeFlags.heapMegabytes(quota) << 20) / 30 * 29;
+            long usable = (MemoryBudget.heapMegabytesFor(quota) << 20) / 30 * 29;
             assertThat(NodeFlags.quotaBytes(quota, usable)).isEqualTo(quota);
         }
     }

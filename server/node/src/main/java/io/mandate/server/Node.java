@@ -12,7 +12,10 @@ import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.http.ClientPort;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
+import io.mandate.server.memory.Allowance;
 import io.mandate.server.memory.AnswerLimits;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.metrics.EtcdMetrics;
@@ -23,6 +26,7 @@ import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftHost;
 import io.mandate.server.tls.PortTls;
 import io.mandate.server.watch.WatchHub;
+import io.mandate.server.watch.WatchLimits;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,6 +60,9 @@ public final class Node implements AutoCloseable {
      */
     private static final int SHARED_LOOP_PROCESSORS_MAX = 2;
 
+    /** Twice the objects of an event that waits for watchers: events have half of the share of the log. */
+    private static final int QUEUED_EVENT_BYTES = 320;
+
     private final NodeOptions options;
     private final OpenParts parts;
     private final ScheduledExecutorService scheduler;
@@ -78,7 +85,7 @@ public final class Node implements AutoCloseable {
         NodeTls tls = new NodeTls(options, parts, metrics);
         List<ClientPort.Address> addresses = tls.openForClients();
         RaftHost host = openHost(tls.openForPeers(), damage);
-        List<EtcdApi.Group> groups = host.replicas().stream().map(this::group).toList();
+        List<EtcdApi.Group> groups = groups(host.replicas());
         this.scheduler =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-housekeeping", true));
         parts.add(scheduler::shutdownNow);
@@ -109,7 +116,8 @@ public final class Node implements AutoCloseable {
                 EtcdApiOptions.ETCD_VERSION,
                 version(),
                 options.corsOrigins(),
-                refusals);
+ refusals,
+ api::answersWait);
         parts.add(
                 Runtime.getRuntime().availableProcessors() <= SHARED_LOOP_PROCESSORS_MAX
                         ? ClientPort.start(addresses, content, host.loop())
@@ -127,12 +135,25 @@ public final class Node implements AutoCloseable {
                 .start());
     }
 
-    private EtcdApi.Group group(RaftReplica replica) {
-        int groups = options.raft().groups();
-        AnswerLimits answers =
-                AnswerLimits.of(replica.memory(), groups, options.raft().requestBytesMax());
-        WatchHub hub = new WatchHub(
-                replica::keyspace, options.watches().share(groups), answers.readBytesMax(), System::nanoTime);
+    private List<EtcdApi.Group> groups(List<RaftReplica> replicas) {
+        MemoryBudget memory = replicas.get(0).memory();
+        WatchLimits given = options.watches();
+        WatchLimits limits = new WatchLimits(
+                given.watchersPerStreamMax(),
+                given.watchersMax(),
+                memory.count(Share.LOG, QUEUED_EVENT_BYTES, given.eventsQueuedMax()),
+                Math.min(given.bytesQueuedMax(), memory.bytes(Share.LOG) / 2),
+                given.progressInterval());
+        Allowance watchers = memory.allowance(Share.WATCHERS);
+        AnswerLimits answers = AnswerLimits.of(memory, replicas.size(), options.raft().requestBytesMax());
+        return replicas.stream()
+                .map(replica -> group(replica, limits.share(replicas.size()), answers, watchers))
+                .toList();
+    }
+
+    private static EtcdApi.Group group(
+            RaftReplica replica, WatchLimits limits, AnswerLimits answers, Allowance watchers) {
+        WatchHub hub = new WatchHub(replica::keyspace, limits, answers.readBytesMax(), watchers, System::nanoTime);
         replica.addListener(hub);
         return new EtcdApi.Group(replica, hub, new LeaseKeeper(replica));
     }

@@ -18,6 +18,7 @@ import io.mandate.server.etcd.call.AnswerRoom;
 import io.mandate.server.etcd.call.ElectionWait;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.Quota;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.Writes;
@@ -33,6 +34,7 @@ import io.mandate.server.etcd.recipes.LockService;
 import io.mandate.server.etcd.watch.WatchService;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.WorkerPools;
+import io.mandate.server.memory.Allowance;
 import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.memory.Share;
@@ -59,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * implemented return UNIMPLEMENTED. Thread-safe.
  */
 public final class EtcdApi implements AutoCloseable {
-    private static final int LARGE_READ_THREADS = 2;
+    private static final int LARGE_READ_THREADS = MemoryBudget.ANSWERS_AT_ONCE;
 
     /** The queue bound of large reads; each holds only its request. More are refused. */
     private static final int LARGE_READS_WAITING_MAX = 10_000;
@@ -80,6 +82,8 @@ public final class EtcdApi implements AutoCloseable {
     private final ThreadPoolExecutor signatures = WorkerPools.bounded("signatures", 1, LOGINS_WAITING_MAX);
     private final List<Replica> replicas;
     private final List<ElectionWait> electionWaits;
+    private final List<Quota> quotas;
+    private final Allowance renewals;
     private final AccessControl access;
     private final Logins logins;
     private final Consoles consoles;
@@ -109,16 +113,20 @@ public final class EtcdApi implements AutoCloseable {
             Refusals refusals,
             ScheduledExecutorService scheduler)
             throws IOException {
-        this.groupQuotaBytes = options.quotaBytes() / groups.size();
+        MemoryBudget memory = groups.get(0).replica.memory();
+        this.groupQuotaBytes = memory.quotaBytes(options.quotaBytes()) / groups.size();
         this.messageBytesMax = raft.requestBytesMax() + MESSAGE_BYTES_SLACK;
         this.replicas = groups.stream().map(Group::replica).toList();
+        this.renewals = memory.allowance(Share.RENEWALS);
         Replica groupZero = replicas.get(0);
-        MemoryBudget memory = groupZero.memory();
         this.answers = new AnswerRoom(
                 AnswerLimits.of(memory, groups.size(), raft.requestBytesMax()),
                 memory.allowance(Share.UNSENT),
                 scheduler,
                 raft.requestTimeoutMillis());
+        this.quotas = replicas.stream()
+                .map(replica -> new Quota(replica, groupQuotaBytes, groups.size(), answers.limits()))
+                .toList();
         Tokens tokens = tokens(auth, groupZero);
         this.access = new AccessControl(groupZero, tokens, auth.certificateUsers(), signatures, scheduler);
         this.logins = new Logins(groupZero, tokens, new Passwords(auth.bcryptCost()), hashing, refusals);
@@ -171,7 +179,8 @@ public final class EtcdApi implements AutoCloseable {
         Replica replica = group.replica;
         WatchHub hub = group.hub;
         Headers headers = new Headers(replica);
-        Writes writes = writesTo(replica);
+        replica.addListener(quotas.get(number));
+        Writes writes = new Writes(replica, quotas.get(number));
         return Stream.<BindableService>of(
                         new KvService(
                                 replica,
@@ -185,27 +194,17 @@ public final class EtcdApi implements AutoCloseable {
                                 reads.get(number)),
                         new WatchService(hub, replica, access, headers, requireLeaderStreams, messageBytesMax),
                         new LeaseService(
-                                replica,
-                                group.keeper,
-                                access,
-                                headers,
-                                writes,
-                                requireLeaderStreams,
-                                answers,
-                                largeReads),
+                                replica, group.keeper, access, headers, writes, requireLeaderStreams, answers, largeReads, renewals),
                         new ClusterService(replicas.get(0), members, access, headers),
                         new MaintenanceService(replica, replicas, members, access, headers, largeReads),
-                        new AuthService(replicas, writesTo(replicas.get(0)), access, logins, headers),
+                        new AuthService(
+                                replicas, new Writes(replicas.get(0), quotas.get(0)), access, logins, headers),
                         new ElectionService(replica, hub, access, headers, writes, requireLeaderStreams),
                         new LockService(replica, hub, access, headers, writes, requireLeaderStreams),
                         consoles.service(replica, group.keeper),
                         new HealthStatusManager().getHealthService())
                 .map(service -> ServerInterceptors.intercept(service, innermostFirst))
                 .toList();
-    }
-
-    private Writes writesTo(Replica replica) {
-        return new Writes(replica, groupQuotaBytes, replicas.size(), answers.limits());
     }
 
     /** The services, each of which dispatches calls to the groups. */
@@ -216,6 +215,11 @@ public final class EtcdApi implements AutoCloseable {
     /** The largest gRPC message accepted, and the largest fragment of a watch response. */
     public int messageBytesMax() {
         return messageBytesMax;
+    }
+
+    /** Whether calls wait for the memory of answers that other clients have not read. */
+    public boolean answersWait() {
+        return answers.hasWaiting();
     }
 
     /** Each group's share of the space quota. */

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,7 @@ public final class ClientPort implements AutoCloseable {
      * @param etcdVersion the version of etcd that is reported to clients
      * @param ownVersion the version of Mandate
      * @param origins those whose pages may call the port (CORS), or "*"
+     * @param answersWait whether the services wait for the memory of answers that clients have not read
      */
     public record Content(
             List<ServerServiceDefinition> services,
@@ -79,7 +81,8 @@ public final class ClientPort implements AutoCloseable {
             String etcdVersion,
             String ownVersion,
             Set<String> origins,
-            Refusals refusals) {
+            Refusals refusals,
+            BooleanSupplier answersWait) {
         public Content {
             services = List.copyOf(services);
             replicas = List.copyOf(replicas);
@@ -112,26 +115,28 @@ public final class ClientPort implements AutoCloseable {
     private static ClientPort start(
             List<Address> addresses,
             Content content,
-            PortLimits limits,
+            PortLimits wanted,
             EventLoopGroup acceptor,
             EventLoopGroup workers,
             List<EventLoopGroup> ownLoops)
             throws IOException {
+        PortMemory memory = PortMemory.of(content.replicas().get(0).memory(), content.refusals(), content.answersWait());
+        PortLimits limits = wanted.within(memory.budget());
         OpenConnections connections = new OpenConnections(limits.connectionsMax(), content.metrics());
         GrpcMeters meters = new GrpcMeters(content.services(), content.metrics(), content.refusals());
-        JsonGateway gateway = new JsonGateway(content.services(), meters, content.messageBytesMax());
+        JsonGateway gateway = new JsonGateway(content.services(), meters, content.messageBytesMax(), memory);
         HttpConnection.Site site = new HttpConnection.Site(
                 pages(content),
                 gateway,
                 content.origins(),
                 limits,
-                new UnfinishedRequests(limits.unfinishedBytesMax(), content.refusals()),
+                new UnfinishedRequests(limits.unfinishedBytesMax(memory.budget()), content.refusals()),
                 new UnaryCalls(),
                 content.refusals());
         ClientPort port = new ClientPort(connections, site, ownLoops);
         for (Address address : addresses) {
             try {
-                port.servers.add(builder(address.socket, content, limits)
+                port.servers.add(builder(address.socket, content, limits, memory)
                         .protocolNegotiator(new ProtocolSniffer(address, site, connections))
                         .addStreamTracerFactory(meters)
                         .bossEventLoopGroup(acceptor)
@@ -148,10 +153,10 @@ public final class ClientPort implements AutoCloseable {
         return port;
     }
 
-    private static NettyServerBuilder builder(SocketAddress address, Content content, PortLimits limits) {
+    private static NettyServerBuilder builder(SocketAddress address, Content content, PortLimits limits, PortMemory memory) {
         return NettyServerBuilder.forAddress(address)
                 .addServices(content.services().stream()
-                        .map(service -> RequestParser.before(service, content.messageBytesMax(), content.refusals()))
+                        .map(service -> RequestParser.before(service, content.messageBytesMax(), memory))
                         .toList())
                 // A compressed request costs a thousand times what its client has sent.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))

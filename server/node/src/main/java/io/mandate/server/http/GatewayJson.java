@@ -36,13 +36,17 @@ final class GatewayJson {
 
     private GatewayJson() {}
 
+    /** At least the number of fields in a body. */
+    static long fields(String body) {
+        return body.chars()
+                .filter(c -> c == ',' || c == '{' || c == '[' || c == ';')
+                .count();
+    }
+
     /** Reads the objects that follow each other in a body, which may have none. Throws the refusal. */
     static List<Message> parse(String body, Message prototype, int messageBytesMax) {
         int fieldsMax = messageBytesMax / RequestParser.MESSAGE_BYTES_PER_FIELD;
-        if (body.chars()
-                        .filter(c -> c == ',' || c == '{' || c == '[' || c == ';')
-                        .count()
-                > fieldsMax) {
+        if (fields(body) > fieldsMax) {
             throw RequestParser.tooManyFields(fieldsMax).asRuntimeException();
         }
         List<Message> messages = new ArrayList<>();

@@ -203,7 +203,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void endCall() {
-        call = null;
+        if (call != null) {
+            call.release();
+            call = null;
+        }
         if (callIsUnary) {
             callIsUnary = false;
             site.unaryCalls.leave();

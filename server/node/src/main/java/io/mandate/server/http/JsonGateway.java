@@ -13,14 +13,12 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.ssl.SslHandler;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.regex.Pattern;
 
@@ -35,17 +33,15 @@ final class JsonGateway implements AutoCloseable {
     /** Each connection has at most one body that waits. */
     private static final int BODIES_WAITING_MAX = 10_000;
 
-    /** The bodies that wait on the heap. */
-    private static final int WAITING_BYTES_MAX = 64 << 20;
-
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     private final ThreadPoolExecutor parsing =
             WorkerPools.bounded("json", WorkerPools.HALF_OF_PROCESSORS, BODIES_WAITING_MAX);
-    private final Semaphore waitingBytes = new Semaphore(WAITING_BYTES_MAX);
+    private final PortMemory memory;
     private final GrpcMeters meters;
     private final int messageBytesMax;
 
-    JsonGateway(List<ServerServiceDefinition> services, GrpcMeters meters, int messageBytesMax) {
+    JsonGateway(List<ServerServiceDefinition> services, GrpcMeters meters, int messageBytesMax, PortMemory memory) {
+        this.memory = memory;
         this.meters = meters;
         this.messageBytesMax = messageBytesMax;
         services.stream()
@@ -66,17 +62,22 @@ final class JsonGateway implements AutoCloseable {
                 descriptor,
                 attributes(exchange),
                 exchange,
-                meters.newServerStreamTracer(descriptor.getFullMethodName(), metadata));
-        int bytes = Math.min(request.content().readableBytes(), WAITING_BYTES_MAX);
-        if (!waitingBytes.tryAcquire(bytes)) {
-            call.close(Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"), new Metadata());
-            return call;
-        }
-        CompletableFuture.completedFuture(request.content().toString(StandardCharsets.UTF_8))
-                .thenApplyAsync(body -> requests(descriptor, body), parsing)
+                meters.newServerStreamTracer(descriptor.getFullMethodName(), metadata),
+                memory);
+        call.admit(request.content(), body -> parseAndStart(call, method, metadata, body, exchange));
+        return call;
+    }
+
+    private void parseAndStart(
+            GatewayCall call,
+            ServerMethodDefinition<Message, Message> method,
+            Metadata metadata,
+            String text,
+            HttpExchange exchange) {
+        CompletableFuture.completedFuture(text)
+                .thenApplyAsync(body -> requests(method.getMethodDescriptor(), body), parsing)
                 .whenCompleteAsync(
                         (requests, refused) -> {
-                            waitingBytes.release(bytes);
                             if (refused == null) {
                                 call.start(method.getServerCallHandler(), metadata, requests);
                             } else {
@@ -84,7 +85,6 @@ final class JsonGateway implements AutoCloseable {
                             }
                         },
                         exchange.channel().eventLoop());
-        return call;
     }
 
     private List<Message> requests(MethodDescriptor<Message, Message> method, String body) {

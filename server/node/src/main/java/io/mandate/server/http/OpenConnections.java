@@ -43,13 +43,16 @@ final class OpenConnections {
      * own shutdown would cancel the calls, and etcd's clients do not resume a watch that ended with CANCELLED.
      */
     void closeAll() {
-        for (Channel connection : open) {
-            ChannelHandlerContext outermost = connection.pipeline().firstContext();
-            if (outermost == null) {
-                connection.close();
-            } else {
-                outermost.close(); // bypasses gRPC's handler, which would start a graceful shutdown
-            }
+        open.forEach(OpenConnections::close);
+    }
+
+    /** Closes one connection, as {@link #closeAll} does. */
+    static void close(Channel connection) {
+        ChannelHandlerContext outermost = connection.pipeline().firstContext();
+        if (outermost == null) {
+            connection.close();
+        } else {
+            outermost.close(); // bypasses gRPC's handler, which would start a graceful shutdown
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.mandate.server.http;
 
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import java.time.Duration;
 
 /**
@@ -22,13 +24,16 @@ record PortLimits(
         Duration idleTimeout) {
 
     /**
-     * 10,000 connections (some 50 KB each); 10,000 streams on each, since a process may have as many campaigns, locks
+     * 10,000 connections ; 10,000 streams on each, since a process may have as many campaigns, locks
      * or watches on its one connection; headers of 16 KiB, enough for a signed token; bodies as large as etcd's default
      * gRPC message; 10 seconds for the handshake, enough to retransmit a lost first packet; 2 minutes idle, longer than
      * the intervals of pollers and browsers.
      */
     static final PortLimits DEFAULT =
             new PortLimits(10_000, 10_000, 16 << 10, 2 << 20, Duration.ofSeconds(10), Duration.ofMinutes(2));
+
+    /** The heap of an idle connection without TLS. */
+    private static final int CONNECTION_BYTES = 5_000;
 
     PortLimits {
         if (connectionsMax < 1 || streamsPerConnectionMax < 1 || headerBytesMax < 1 || bodyBytesMax < 1) {
@@ -53,8 +58,19 @@ record PortLimits(
                 idleTimeout);
     }
 
-    /** Of all connections together: 64 of the largest requests, if a quarter of the memory holds them. */
-    long unfinishedBytesMax() {
-        return Math.min(64L * bodyBytesMax, Runtime.getRuntime().maxMemory() / 4);
+    /** With no more connections than the budget holds. */
+    PortLimits within(MemoryBudget budget) {
+        return new PortLimits(
+                budget.count(Share.CONNECTIONS, CONNECTION_BYTES, connectionsMax),
+                streamsPerConnectionMax,
+                headerBytesMax,
+                bodyBytesMax,
+                handshakeTimeout,
+                idleTimeout);
+    }
+
+    /** Of all connections together: 64 of the largest requests, if the budget holds them. */
+    long unfinishedBytesMax(MemoryBudget budget) {
+        return Math.min(64L * bodyBytesMax, budget.bytes(Share.UNFINISHED));
     }
 }

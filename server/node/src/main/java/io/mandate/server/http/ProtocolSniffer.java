@@ -1,5 +1,6 @@
 package io.mandate.server.http;
 
+import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
@@ -9,6 +10,7 @@ import io.grpc.netty.ProtocolNegotiationEvent;
 import io.mandate.server.meter.Refusals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * decrypted bytes; the result of ALPN is not needed.
  */
 final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegotiator {
+    /** The connection of a call. */
+    static final Attributes.Key<Channel> CONNECTION = Attributes.Key.create("mandate-connection");
+
     /** The type of the record with which a client begins (RFC 8446 §5.1). */
     private static final byte TLS_HANDSHAKE = 22;
 
@@ -166,7 +171,7 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
             if (prefaceSoFar) {
                 // Not replaced: the deadline must close the connection below gRPC, which would wait for an answer.
                 pipeline.addAfter(context.name(), null, grpcNegotiation).remove(this);
-                negotiationEvents.forEach(event -> pipeline.fireUserEventTriggered(withSession(event)));
+                negotiationEvents.forEach(event -> pipeline.fireUserEventTriggered(described(event, context.channel())));
             } else {
                 switchToHttp1(pipeline);
             }
@@ -175,16 +180,13 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
             decrypted.fireChannelReadComplete();
         }
 
-        private ProtocolNegotiationEvent withSession(ProtocolNegotiationEvent event) {
-            return tls == null
-                    ? event
-                    : InternalProtocolNegotiationEvent.withAttributes(
-                            event,
-                            InternalProtocolNegotiationEvent.getAttributes(event).toBuilder()
-                                    .set(
-                                            Grpc.TRANSPORT_ATTR_SSL_SESSION,
-                                            tls.engine().getSession())
-                                    .build());
+        private ProtocolNegotiationEvent described(ProtocolNegotiationEvent event, Channel connection) {
+            Attributes.Builder attributes = InternalProtocolNegotiationEvent.getAttributes(event).toBuilder()
+                    .set(CONNECTION, connection);
+            if (tls != null) {
+                attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+            }
+            return InternalProtocolNegotiationEvent.withAttributes(event, attributes.build());
         }
 
         private void switchToHttp1(ChannelPipeline pipeline) {

@@ -32,7 +32,8 @@ public final class Refusals {
         RAPID_RESET,
         FOREIGN_ORIGIN,
         WRONG_PASSWORD,
-        LOGIN_THROTTLED
+        LOGIN_THROTTLED,
+        NO_MEMORY
     }
 
     private record Counter(String reason, LongAdder total, AtomicLong nextLineNanos) {}

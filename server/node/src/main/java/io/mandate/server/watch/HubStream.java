@@ -60,6 +60,11 @@ final class HubStream implements WatchStream {
     }
 
     @Override
+    public long watcherBytesMax() {
+        return hub.watcherBytesMax();
+    }
+
+    @Override
     public void cancel(long watchId) {
         hub.cancel(this, watchId);
     }

@@ -7,7 +7,9 @@ import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.loop.WorkerLoop;
+import io.mandate.server.memory.Allowance;
 import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.raft.StateMachineListener;
 import java.util.List;
 import java.util.Queue;
@@ -51,9 +53,13 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
     /** Tasks per run, so that unsynced watchers are served even under constant load. */
     private static final int TASKS_PER_RUN_MAX = 1_000;
 
+    /** The objects of a watcher, here and in its call, beside its keys. */
+    private static final int WATCHER_BYTES = 480;
+
     private final Supplier<Keyspace> keyspace;
     private final WatchLimits limits;
     private final long messageBytesMax;
+    private final Allowance memory;
     private final LongSupplier nanoTime;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger watcherCount = new AtomicInteger();
@@ -81,13 +87,29 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
 
     /** As {@link #WatchHub(Supplier, WatchLimits)}, with another monotonic clock than the system's. */
     public WatchHub(Supplier<Keyspace> keyspace, WatchLimits limits, LongSupplier nanoTime) {
-        this(keyspace, limits, MemoryBudget.ofThisJvm().answerBytesMax(), nanoTime);
+        this(
+                keyspace,
+                limits,
+                MemoryBudget.ofThisJvm().answerBytesMax(),
+                MemoryBudget.ofThisJvm().allowance(Share.WATCHERS),
+                nanoTime);
     }
 
-    /** As above, with a bound of its own for the {@linkplain AnswerSize size} of a watcher's events of one revision. */
-    public WatchHub(Supplier<Keyspace> keyspace, WatchLimits limits, long messageBytesMax, LongSupplier nanoTime) {
+    /**
+     * As above, with the bounds of a budget.
+     *
+     * @param messageBytesMax the {@linkplain AnswerSize size} of a watcher's events of one revision
+     * @param memory counts the watchers of all groups of the node
+     */
+    public WatchHub(
+            Supplier<Keyspace> keyspace,
+            WatchLimits limits,
+            long messageBytesMax,
+            Allowance memory,
+            LongSupplier nanoTime) {
         this.messageBytesMax = messageBytesMax;
         this.keyspace = keyspace;
+        this.memory = memory;
         this.limits = limits;
         this.nanoTime = nanoTime;
         this.nowNanos = nanoTime.getAsLong();
@@ -242,15 +264,28 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
             watcherCount.decrementAndGet();
             return false;
         }
-        if (stream.count.incrementAndGet() > limits.watchersPerStreamMax()) {
-            release(stream);
+        if (stream.count.incrementAndGet() > limits.watchersPerStreamMax() || !memory.tryReserve(bytesOf(spec))) {
+            uncount(stream);
             return false;
         }
         execute(() -> add(stream, watchId, spec));
         return true;
     }
 
-    private void release(HubStream stream) {
+    private static long bytesOf(WatchSpec spec) {
+        return (long) WATCHER_BYTES + spec.keys().key().size() + spec.keys().end().size();
+    }
+
+    long watcherBytesMax() {
+        return memory.bytesMax();
+    }
+
+    private void release(HubStream stream, WatchSpec spec) {
+        memory.release(bytesOf(spec));
+        uncount(stream);
+    }
+
+    private void uncount(HubStream stream) {
         stream.count.decrementAndGet();
         watcherCount.decrementAndGet();
     }
@@ -299,7 +334,7 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
 
     private void add(HubStream stream, long watchId, WatchSpec spec) {
         if (stream.closed) {
-            release(stream);
+            release(stream, spec);
             return;
         }
         Watcher existing = stream.watchers.get(watchId);
@@ -324,7 +359,7 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
     private void remove(Watcher watcher) {
         HubStream stream = watcher.stream;
         stream.watchers.remove(watcher.id);
-        release(stream);
+        release(stream, watcher.spec);
         progress.remove(watcher);
         if (watcher.unsynced) {
             unsynced.remove(watcher);

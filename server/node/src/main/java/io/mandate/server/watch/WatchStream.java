@@ -15,6 +15,9 @@ public interface WatchStream extends AutoCloseable {
     /** The limits of {@link #create}, for the text of a refusal. */
     WatchLimits limits();
 
+    /** The memory that all watchers of the node may take, with their keys. */
+    long watcherBytesMax();
+
     /** Removes a watcher; an unknown id is ignored. */
     void cancel(long watchId);
 

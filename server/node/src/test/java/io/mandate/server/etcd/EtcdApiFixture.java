@@ -26,6 +26,8 @@ import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.NodeReport;
@@ -81,9 +83,19 @@ final class EtcdApiFixture implements AutoCloseable {
     }
 
     EtcdApiFixture(int groupCount, long quotaBytes, WatchLimits watchLimits, AuthOptions auth) {
+        this(groupCount, quotaBytes, watchLimits, auth, MemoryBudget.ofHeap(64L << 30));
+    }
+
+    static EtcdApiFixture withMemory(MemoryBudget memory) {
+        return new EtcdApiFixture(1, 2L << 30, WatchLimits.DEFAULT, AuthOptions.DEFAULT, memory);
+    }
+
+    private EtcdApiFixture(
+            int groupCount, long quotaBytes, WatchLimits watchLimits, AuthOptions auth, MemoryBudget memory) {
         for (int group = 0; group < groupCount; group++) {
             MemoryReplica groupReplica = new MemoryReplica();
-            WatchHub hub = new WatchHub(groupReplica::keyspace, watchLimits);
+            groupReplica.memory = memory;
+            WatchHub hub = new WatchHub(groupReplica::keyspace, watchLimits, memory.answerBytesMax(), memory.allowance(Share.WATCHERS), System::nanoTime);
             groupReplica.addListener(hub);
             replicas.add(groupReplica);
             groups.add(new EtcdApi.Group(groupReplica, hub, new LeaseKeeper(groupReplica)));

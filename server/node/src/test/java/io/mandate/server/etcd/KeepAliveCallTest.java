@@ -8,6 +8,9 @@ import io.mandate.etcdapi.LeaseKeepAliveRequest;
 import io.mandate.etcdapi.LeaseKeepAliveResponse;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.lease.KeepAliveCall;
+import io.mandate.server.memory.Allowance;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.server.raft.ReplicationException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +23,12 @@ class KeepAliveCallTest {
 
     private final List<CompletableFuture<LeaseKeepAliveResponse>> renewals = new ArrayList<>();
     private final Client client = new Client();
+    private final Allowance memory = MemoryBudget.ofHeap(128 << 20).allowance(Share.RENEWALS);
     private final KeepAliveCall call = new KeepAliveCall(client, request -> {
                 CompletableFuture<LeaseKeepAliveResponse> renewal = new CompletableFuture<>();
                 renewals.add(renewal);
                 return renewal;
-            })
+            }, memory)
             .open();
 
     private void renew(long lease) {
@@ -56,6 +60,26 @@ class KeepAliveCallTest {
         assertThat(client.requested).isEqualTo(IN_FLIGHT_MAX);
         complete(0);
         assertThat(client.requested).isEqualTo(IN_FLIGHT_MAX + 1);
+    }
+
+    @Test
+    void streamsThatNobodyReadsHoldNoMoreRenewalsThanTheirShareAndAFewEach() {
+        List<Client> clients = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            Client slow = new Client();
+            KeepAliveCall stream = new KeepAliveCall(slow, request -> new CompletableFuture<>(), memory).open();
+            for (int sent = 0; sent < slow.requested; sent++) {
+                stream.onNext(LeaseKeepAliveRequest.getDefaultInstance());
+            }
+            clients.add(slow);
+        }
+
+        assertThat(clients.get(3).requested).as("widened as it was used").isEqualTo(IN_FLIGHT_MAX);
+        assertThat(clients.get(99).requested).isEqualTo(8);
+        assertThat(memory.usedBytes()).isLessThanOrEqualTo(memory.bytesMax());
+        clients.forEach(slow -> slow.onCancel.run());
+        client.onCancel.run();
+        assertThat(memory.usedBytes()).isZero();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.loop.Stall;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.Replica.LeaderCall;
 import io.mandate.server.raft.ReplicaStatus;
@@ -32,6 +33,8 @@ final class MemoryReplica implements Replica {
 
     final AtomicInteger barriers = new AtomicInteger();
     final List<Request> proposed = new CopyOnWriteArrayList<>();
+    volatile MemoryBudget memory = MemoryBudget.ofHeap(8L << 30);
+
     private final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
     private final List<StateMachineListener> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Kind failure;
@@ -158,6 +161,11 @@ final class MemoryReplica implements Replica {
     /** Makes this node the leader. */
     void start() {
         listeners.forEach(listener -> listener.leadershipGained(TERM));
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

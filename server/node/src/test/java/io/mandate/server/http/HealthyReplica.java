@@ -8,6 +8,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.loop.Stall;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.server.raft.StateMachineListener;
@@ -23,6 +24,8 @@ final class HealthyReplica implements Replica {
     volatile @Nullable Stall stall;
 
     private static final long MEMBER_ID = 0xe1;
+
+    volatile MemoryBudget memory = MemoryBudget.ofHeap(8L << 30);
 
     private final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
     private long index;
@@ -49,6 +52,11 @@ final class HealthyReplica implements Replica {
     @Override
     public CompletableFuture<Void> readBarrier() {
         return barrier;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import java.io.IOException;
@@ -70,6 +71,15 @@ final class PortFixture implements AutoCloseable {
     }
 
     PortFixture(PortLimits limits, int groups, Set<String> origins) throws IOException {
+        this(limits, groups, origins, MemoryBudget.ofHeap(8L << 30));
+    }
+
+    PortFixture(MemoryBudget memory) throws IOException {
+        this(PortLimits.DEFAULT, 1, Set.of("*"), memory);
+    }
+
+    private PortFixture(PortLimits limits, int groups, Set<String> origins, MemoryBudget memory) throws IOException {
+        replica.memory = memory;
         while (replicas.size() < groups) {
             replicas.add(new HealthyReplica());
         }
@@ -83,7 +93,8 @@ final class PortFixture implements AutoCloseable {
                         "3.5.30",
                         "1.2.3",
                         origins,
-                        new Refusals(metrics)),
+                        new Refusals(metrics),
+ () -> false),
                 limits);
     }
 

@@ -57,6 +57,10 @@ public final class AnswerRoom {
         return allowance.bytesMax();
     }
 
+    public synchronized boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     public boolean isFull() {
         return allowance.usedBytes() >= allowance.bytesMax();
     }

@@ -10,6 +10,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.lease.CandidateKey;
+import io.mandate.server.memory.Share;
 import io.mandate.server.raft.Replica;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,9 @@ final class ElectionIndex {
     /** Of keys on leases, and of histories. */
     private static final int KEYS_MAX = 200_000;
 
+    /** With its name as text, and its places in the maps. */
+    private static final int INDEXED_KEY_BYTES = 640;
+
     private static final int KEY_BYTES_MAX = 1_024;
 
     /** The index of a group for all its consoles, made again when the keyspace has changed. Only for their thread. */
@@ -48,7 +52,8 @@ final class ElectionIndex {
         ElectionIndex get() {
             ElectionIndex index = kept.get();
             if (index == null || index.revision != replica.keyspace().revision()) {
-                index = new ElectionIndex(replica.keyspace());
+                index = new ElectionIndex(
+                        replica.keyspace(), replica.memory().count(Share.ANSWERS, INDEXED_KEY_BYTES, KEYS_MAX));
                 kept = new SoftReference<>(index);
             }
             return index;
@@ -56,18 +61,20 @@ final class ElectionIndex {
     }
 
     private final long revision;
+    private final int keysMax;
     private final Map<String, List<KeyValue>> queues = new HashMap<>();
     private final SortedSet<String> elections = new TreeSet<>();
     private final SortedMap<String, Integer> workloads = new TreeMap<>();
     private final Map<String, Integer> owned = new HashMap<>();
     private boolean incomplete;
 
-    private ElectionIndex(Keyspace keyspace) {
+    private ElectionIndex(Keyspace keyspace, int keysMax) {
+        this.keysMax = keysMax;
         this.revision = keyspace.revision();
         addCandidates(keyspace);
         // An election without candidates is the one that an operator looks for.
         Outcome.Ranged histories =
-                KeySection.first(keyspace, KeyRange.prefix(Bytes.utf8(KeyLayout.historyPrefix())), KEYS_MAX);
+                KeySection.first(keyspace, KeyRange.prefix(Bytes.utf8(KeyLayout.historyPrefix())), keysMax);
         histories.keyValues().stream()
                 .map(KeyValue::key)
                 .filter(key -> key.size() <= KEY_BYTES_MAX)
@@ -90,9 +97,9 @@ final class ElectionIndex {
         List<Bytes> leased = keyspace.leases().stream()
                 .flatMap(lease -> keyspace.keysOf(lease.id()).stream())
                 .filter(key -> key.size() <= KEY_BYTES_MAX)
-                .limit(KEYS_MAX)
+                .limit(keysMax)
                 .toList();
-        incomplete = leased.size() == KEYS_MAX;
+        incomplete = leased.size() == keysMax;
         leased.forEach(key -> read(keyspace, key).ifPresent(this::addIfCandidate));
         queues.values().forEach(queue -> queue.sort(Comparator.comparingLong(KeyValue::createRevision)));
     }
@@ -158,7 +165,7 @@ final class ElectionIndex {
 
     String notice() {
         return incomplete
-                ? "Only " + KEYS_MAX + " keys were examined: elections and their leaders may be missing."
+                ? "Only " + keysMax + " keys were examined: elections and their leaders may be missing."
                 : "";
     }
 }

@@ -7,6 +7,7 @@ import io.mandate.etcdapi.LeaseKeepAliveRequest;
 import io.mandate.etcdapi.LeaseKeepAliveResponse;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
+import io.mandate.server.memory.Allowance;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -20,29 +21,54 @@ public final class KeepAliveCall implements StreamObserver<LeaseKeepAliveRequest
     /** Renewals in flight on one stream; enough for a process that shares one stream among many thousand leases. */
     private static final int IN_FLIGHT_MAX = 1_024;
 
+    /** So many a stream may always have. It gets more when it uses them all, and the node has the memory. */
+    private static final int FREE_IN_FLIGHT = 8;
+
+    private static final int RENEWAL_BYTES = 256;
+
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> responses;
     private final Function<LeaseKeepAliveRequest, CompletableFuture<LeaseKeepAliveResponse>> renew;
     private final Deque<CompletableFuture<LeaseKeepAliveResponse>> inFlight = new ArrayDeque<>();
+    private final Allowance memory;
+    private int window = FREE_IN_FLIGHT;
     private boolean halfClosed;
     private boolean ended;
 
     public KeepAliveCall(
             ServerCallStreamObserver<LeaseKeepAliveResponse> responses,
-            Function<LeaseKeepAliveRequest, CompletableFuture<LeaseKeepAliveResponse>> renew) {
+            Function<LeaseKeepAliveRequest, CompletableFuture<LeaseKeepAliveResponse>> renew,
+            Allowance memory) {
+        this.memory = memory;
         this.responses = responses;
         this.renew = renew;
     }
 
     public KeepAliveCall open() {
         responses.disableAutoRequest();
-        responses.setOnCancelHandler(this::cancelled);
+        responses.setOnCancelHandler(this::end);
         responses.setOnReadyHandler(this::sendCompleted);
-        responses.request(IN_FLIGHT_MAX);
+        // The first streams get all at once, which spares them the round trips.
+        int more = widen(IN_FLIGHT_MAX, memory.bytesMax() / 4);
+        responses.request(FREE_IN_FLIGHT + more);
         return this;
     }
 
-    private synchronized void cancelled() {
+    /** Returns how many more renewals the stream may have in flight. */
+    private synchronized int widen(int wanted, long usedBytesMax) {
+        int more = Math.min(wanted, IN_FLIGHT_MAX) - window;
+        long bytes = (long) more * RENEWAL_BYTES;
+        if (ended || memory.usedBytes() + bytes > usedBytesMax) {
+            return 0;
+        }
+        memory.add(bytes);
+        window += more;
+        return more;
+    }
+
+    private synchronized void end() {
         ended = true;
+        memory.release((long) (window - FREE_IN_FLIGHT) * RENEWAL_BYTES);
+        window = FREE_IN_FLIGHT;
     }
 
     @Override
@@ -50,6 +76,10 @@ public final class KeepAliveCall implements StreamObserver<LeaseKeepAliveRequest
         CompletableFuture<LeaseKeepAliveResponse> renewal = renew.apply(request);
         synchronized (this) {
             inFlight.addLast(renewal);
+            int more = inFlight.size() < window ? 0 : widen(2 * window, memory.bytesMax());
+            if (more > 0) {
+                responses.request(more);
+            }
         }
         renewal.whenComplete((done, failure) -> sendCompleted());
     }
@@ -62,7 +92,7 @@ public final class KeepAliveCall implements StreamObserver<LeaseKeepAliveRequest
             sent++;
         }
         if (!ended && halfClosed && inFlight.isEmpty()) {
-            ended = true;
+            end();
             responses.onCompleted();
         } else if (!ended && sent > 0) {
             responses.request(sent);
@@ -80,14 +110,14 @@ public final class KeepAliveCall implements StreamObserver<LeaseKeepAliveRequest
     @Override
     public synchronized void fail(Status status) {
         if (!ended) {
-            ended = true;
+            end();
             responses.onError(status.asRuntimeException());
         }
     }
 
     @Override
     public void onError(Throwable failure) {
-        cancelled();
+        end();
     }
 
     @Override

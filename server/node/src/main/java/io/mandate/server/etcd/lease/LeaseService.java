@@ -29,6 +29,7 @@ import io.mandate.server.etcd.call.UnaryResponses;
 import io.mandate.server.etcd.call.Writes;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.lease.LeaseTime;
+import io.mandate.server.memory.Allowance;
 import io.mandate.server.raft.Replica;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -52,6 +53,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final RequireLeaderStreams requireLeaderStreams;
     private final Executor largeReads;
     private final LeaseLists lists;
+    private final Allowance renewals;
 
     /**
      * Creates the service.
@@ -66,7 +68,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             Writes writes,
             RequireLeaderStreams requireLeaderStreams,
             AnswerRoom answers,
-            Executor largeReads) {
+            Executor largeReads,
+            Allowance renewals) {
+        this.renewals = renewals;
         this.replica = replica;
         this.keeper = keeper;
         this.access = access;
@@ -119,18 +123,19 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         Caller caller = access.caller(replica);
         KeepAliveCall call = new KeepAliveCall(
                         (ServerCallStreamObserver<LeaseKeepAliveResponse>) responses,
-                        request -> keepAlive(caller, request))
+                        request -> keepAlive(caller, request.getID()),
+                        renewals)
                 .open();
         requireLeaderStreams.add(call);
         return call;
     }
 
-    private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, LeaseKeepAliveRequest request) {
-        return caller.authorize(Requirement.renewLease(request.getID()))
-                .thenCompose(version -> keeper.renew(request.getID()))
+    private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, long leaseId) {
+        return caller.authorize(Requirement.renewLease(leaseId))
+                .thenCompose(version -> keeper.renew(leaseId))
                 .thenApply(time -> LeaseKeepAliveResponse.newBuilder()
                         .setHeader(headers.now())
-                        .setID(request.getID())
+                        .setID(leaseId)
                         .setTTL(time.isNotFound() ? 0 : ceilSeconds(time.grantedMillis()))
                         .build());
     }

@@ -183,7 +183,8 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
             watched.remove(id);
             refuse(EtcdErrors.TOO_MANY_REQUESTS.getDescription() + ": a stream may have "
                     + watches.limits().watchersPerStreamMax() + " watchers and this node "
-                    + watches.limits().watchersMax());
+                    + watches.limits().watchersMax() + ", in " + watches.watcherBytesMax()
+                    + " bytes of its memory: cancel some, use another node, or give it a larger heap");
         } else if (!watched.getOrDefault(id, watcher).revoked.isEmpty()) {
             watches.cancel(id); // revoked before the hub knew it
         }

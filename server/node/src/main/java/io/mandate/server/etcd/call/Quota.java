@@ -1,0 +1,159 @@
+package io.mandate.server.etcd.call;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.AuthChange;
+import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.memory.AnswerLimits;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
+import io.mandate.server.raft.Replica;
+import io.mandate.server.raft.StateMachineListener;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the data of one group within two bounds: keys and values within the space quota, as in etcd, and all that the
+ * keyspace holds within what {@link Share#DATA} gives the group. Beyond either it raises the NOSPACE alarm, and all
+ * members then refuse the commands that need space. Thread-safe.
+ */
+public final class Quota implements StateMachineListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Quota.class);
+
+    /** What the keyspace counts for a change beside its key and value. */
+    private static final int CHANGE_BYTES = 100;
+
+    /** The leader's deadline of a lease, in arrays that double as they grow. Any member may become the leader. */
+    private static final int LEASE_CLOCK_BYTES = 128;
+
+    private static final int LEASE_BYTES = 56 + LEASE_CLOCK_BYTES;
+
+    /** Smaller writes are not reserved: the limit of calls in progress bounds their sum. */
+    private static final int RESERVED_BYTES_MIN = 1 << 10;
+
+    private final Replica replica;
+    private final long quotaBytes;
+    private final long shareBytes;
+    private final long heapBytesMax;
+    private final int groups;
+    private final AtomicLong admittedBytes = new AtomicLong();
+    private final AtomicBoolean raising = new AtomicBoolean();
+
+    /** @param quotaBytes the group's share of the space quota */
+    public Quota(Replica replica, long quotaBytes, int groups, AnswerLimits answers) {
+        this.replica = replica;
+        this.quotaBytes = quotaBytes;
+        this.groups = groups;
+        this.shareBytes = replica.memory().bytes(Share.DATA) / groups;
+        this.heapBytesMax = shareBytes + shareBytes / 2 + answers.keptBytesMax();
+    }
+
+    /**
+     * Admits a write. Returns the bytes to {@link #release} when it is decided, or a negative number if it is refused.
+     */
+    long admit(Request request, int requestBytes) {
+        Command command = request.command();
+        Keyspace keyspace = replica.keyspace();
+        if (!command.growsData()) {
+            // The alarm does not stop changes of users, so that a full store can be administered.
+            boolean adds = command instanceof AuthChange change && change.adds();
+            return adds && heapBytes(keyspace) + requestBytes > heapBytesMax ? -1 : 0;
+        }
+        long growth = requestBytes + (command instanceof TxnOperation operation ? beyondItsBytes(operation) : 0);
+        long reserved = growth < RESERVED_BYTES_MIN ? 0 : growth;
+        long coming = reserved == 0 ? admittedBytes.get() + growth : admittedBytes.addAndGet(reserved);
+        if (keyspace.sizeBytes() + coming > quotaBytes || exceedsMemory(keyspace, coming)) {
+            release(reserved);
+            raiseAlarm(keyspace);
+            return -1;
+        }
+        return reserved;
+    }
+
+    void release(long reserved) {
+        admittedBytes.addAndGet(-reserved);
+    }
+
+    private long heapBytes(Keyspace keyspace) {
+        return keyspace.heapBytes() + (long) LEASE_CLOCK_BYTES * keyspace.leaseCount();
+    }
+
+    /**
+     * Whether so many more bytes would be too much for the heap. Keys, values and leases stay within the share. With
+     * all else, and the tombstones that a delete of the smallest keys would need, they may take half as much again.
+     */
+    private boolean exceedsMemory(Keyspace keyspace, long moreBytes) {
+        return keyspace.sizeBytes() + (long) LEASE_BYTES * keyspace.leaseCount() + moreBytes > shareBytes
+                || heapBytes(keyspace) + moreBytes > heapBytesMax;
+    }
+
+    /** A put that keeps its value is a few bytes in the request, and a whole value in a snapshot and after a restart. */
+    private long beyondItsBytes(TxnOperation operation) {
+        if (operation instanceof TxnOperation.Put put) {
+            return CHANGE_BYTES + (put.ignoreValue() ? presentValueBytes(put) : 0);
+        }
+        return operation instanceof TxnOperation.Txn txn
+                ? Math.max(beyondTheirBytes(txn.success()), beyondTheirBytes(txn.failure()))
+                : 0;
+    }
+
+    private long beyondTheirBytes(List<TxnOperation> operations) {
+        long bytes = 0;
+        for (TxnOperation operation : operations) {
+            bytes += beyondItsBytes(operation);
+        }
+        return bytes;
+    }
+
+    private long presentValueBytes(TxnOperation.Put put) {
+        Outcome present = replica.keyspace().range(TxnOperation.Range.latest(KeyRange.single(put.key())));
+        return present instanceof Outcome.Ranged found && !found.keyValues().isEmpty()
+                ? found.keyValues().get(0).value().size()
+                : 0;
+    }
+
+    /** A member with a smaller heap than the others stops the writes that they admit, before it would die of them. */
+    @Override
+    public void applied(long term, List<Applied> batch) {
+        Keyspace keyspace = replica.keyspace();
+        if (exceedsMemory(keyspace, 0)
+                && keyspace.trimmedRevision() >= keyspace.compactedRevision()
+                && replica.hasCaughtUp()
+                && batch.stream().anyMatch(Quota::hasAdded)) {
+            raiseAlarm(keyspace);
+        }
+    }
+
+    private static boolean hasAdded(Applied applied) {
+        return applied.outcome() instanceof Outcome.Granted
+                || applied.events().stream().anyMatch(event -> event.type() == Event.Type.PUT);
+    }
+
+    private void raiseAlarm(Keyspace keyspace) {
+        Alarm alarm = new Alarm(replica.status().memberId(), Alarm.Kind.NO_SPACE);
+        if (keyspace.alarms().contains(alarm) || !raising.compareAndSet(false, true)) {
+            return;
+        }
+        LOG.error(
+                "quota-exceeded size-bytes={} quota-bytes={} leases={} heap-bytes={} heap-bytes-max={}"
+                        + " remedy=\"delete and compact, or raise the quota and the heap: {} holds twice as much\"",
+                keyspace.sizeBytes(),
+                quotaBytes,
+                keyspace.leaseCount(),
+                heapBytes(keyspace),
+                heapBytesMax,
+                MemoryBudget.optionFor(2 * groups * Math.max(keyspace.sizeBytes(), quotaBytes)));
+        replica.propose(Request.of(new Command.SetAlarm(alarm, true)))
+                .whenComplete((outcome, failure) -> raising.set(false));
+    }
+}
