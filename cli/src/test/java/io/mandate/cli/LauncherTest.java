@@ -207,10 +207,31 @@ class LauncherTest {
                 """, shell);
         assertThat(outcome.lines())
                 .filteredOn(line -> line.matches("<-XX:.*(GC|HeapSizeLimit=.*|MaxRAM=.*)>"))
-                .containsExactly("<-XX:+UseSerialGC>", "<-XX:ErgoHeapSizeLimit=1g>", "<-XX:+UseZGC>");
+                .containsExactly(
+                        "<-XX:+UseG1GC>",
+                        "<-XX:ErgoHeapSizeLimit=1g>",
+                        "<-XX:+UseG1GC>",
+                        "<-XX:+UseG1GC>",
+                        "<-XX:+UseZGC>");
         assertThat(run("MANDATE_JAVA_OPTS=-XX:+DisableExplicitGC $1 dist/mandate server", shell)
                         .lines())
-                .contains("<-XX:+UseSerialGC>", "<-XX:ErgoHeapSizeLimit=1g>");
+                .contains("<-XX:+UseG1GC>", "<-XX:ErgoHeapSizeLimit=1g>");
+    }
+
+    @ParameterizedTest
+    @MethodSource("shells")
+    void onlyASmallHeapAndCommandsHaveTheSerialCollector(String shell) throws Exception {
+        ShellScript.Outcome outcome = run("""
+                MANDATE_JAVA_OPTS=-Xmx160m $1 dist/mandate server
+                MANDATE_JAVA_OPTS=-Xmx65536K $1 dist/mandate server
+                JAVA_TOOL_OPTIONS=-Xmx4g MANDATE_JAVA_OPTS=-XX:MaxHeapSize=67108864 $1 dist/mandate server
+                MANDATE_JAVA_OPTS=-Xmx4g $1 dist/mandate snapshot status
+                MANDATE_JAVA_OPTS='-Xmx64m -Xmx161m' $1 dist/mandate server
+                """, shell);
+        assertThat(outcome.lines())
+                .filteredOn(line -> line.matches("<-XX:.Use.*GC>"))
+                .map(line -> line.contains("Serial"))
+                .containsExactly(true, true, true, true, false);
     }
 
     @ParameterizedTest
