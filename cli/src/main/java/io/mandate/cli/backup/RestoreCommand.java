@@ -10,7 +10,9 @@ import io.mandate.cli.support.Logging;
 import io.mandate.cli.support.NodeException;
 import io.mandate.cli.support.Output;
 import io.mandate.cli.support.Progress;
+import io.mandate.cli.support.SettingException;
 import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.backup.BackupFile;
 import io.mandate.server.backup.Restore;
@@ -38,13 +40,19 @@ import picocli.CommandLine.Spec;
         description = {
             "Make the data directory of one member of a new cluster, which may have any size. Run this for each "
                     + "member, with the same file and options. Stop all members of the old cluster first.",
-            "If a cluster was started from this file before, use another --initial-cluster-token.",
             "",
             "By default all leases end, and revisions go on above every one that the old cluster can have "
-                    + "reached, so no guard sees a smaller fencing token than before."
+                    + "reached, so no guard sees a smaller fencing token than before. That needs a right clock, and "
+                    + "--above-token if revisions have leapt since the snapshot."
         },
         mixinStandardHelpOptions = true)
 final class RestoreCommand implements Callable<Integer> {
+    /** No file can show what came after it, so only the operator can know. */
+    private static final String LEAP_NOTICE = "mandate: new fencing tokens follow from this snapshot and the clock."
+            + " If tokens have leapt since it was saved (to 16 digits by a restore with release 1230f2af, or by"
+            + " --bump-revision, --above-token or 'mandate copy'), restore again with --above-token N, the largest"
+            + " that a guard has seen";
+
     @Spec
     private CommandSpec spec;
 
@@ -60,9 +68,17 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description = "Raise the revision by exactly so much (by default to the time in microseconds). Fencing "
-                    + "tokens are only safe if that is more than all writes since the snapshot.")
+            description = "Raise the revision by exactly so much (by default it follows from the time). Fencing "
+                    + "tokens are only safe if that is more than the revision has grown since the snapshot.")
     private @Nullable Long bump;
+
+    @Option(
+            names = "--above-token",
+            paramLabel = "N",
+            description = "The largest fencing token that any guard has seen; all new ones are larger, whatever the "
+                    + "clock shows. Needed if the snapshot is from before tokens got 16 digits, which a restore by "
+                    + "release 1230f2af gave them.")
+    private @Nullable Long aboveToken;
 
     @Option(
             names = "--mark-compacted",
@@ -78,10 +94,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Logging.silence();
-        Recovery recovery = new Recovery(
-                bump == null ? Recovery.BY_CLOCK : Bounds.within("--bump-revision", bump, 0, Recovery.BUMP_MAX),
-                markCompacted,
-                keepLeases);
+        Recovery recovery = recovery();
         InitialCluster cluster = member.toCluster(null);
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             long size = Files.size(file);
@@ -92,6 +105,10 @@ final class RestoreCommand implements Callable<Integer> {
                     cluster.stopped(member.dataDirectory(), backup.groups()),
                     read -> progress.bytes("restoring", read, size));
             progress.clear();
+            if (bump == null && aboveToken == null) {
+                spec.commandLine().getErr().println(LEAP_NOTICE);
+                spec.commandLine().getErr().flush();
+            }
             print(backup, Long.toHexString(clusterId), cluster);
             return ExitCode.OK;
         } catch (IOException failed) {
@@ -101,6 +118,19 @@ final class RestoreCommand implements Callable<Integer> {
         } catch (IdentityException | FailedLogException refused) {
             throw new NodeException(String.valueOf(refused.getMessage()));
         }
+    }
+
+    private Recovery recovery() {
+        if (bump != null && aboveToken != null) {
+            throw new SettingException("--bump-revision and --above-token both set the revision: give only one");
+        }
+        Recovery recovery = new Recovery(
+                bump == null ? Recovery.BY_CLOCK : Bounds.within("--bump-revision", bump, 0, Recovery.BUMP_MAX),
+                markCompacted,
+                keepLeases);
+        return aboveToken == null
+                ? recovery
+                : recovery.above(Bounds.within("--above-token", aboveToken, 1, RevisionClock.ABOVE_MAX));
     }
 
     private void print(BackupFile backup, String clusterId, InitialCluster cluster) {

@@ -17,7 +17,9 @@ import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
@@ -224,6 +226,16 @@ public final class Keyspace {
     /** Whether the keyspace is from a backup, and must not serve before {@link Command.FinishRecovery}. */
     public boolean isRecovering() {
         return state.recovery() != null;
+    }
+
+    /** The recovery that waits to be finished, if one does. */
+    public Optional<Recovery> recovery() {
+        return Optional.ofNullable(state.recovery());
+    }
+
+    /** Says which revisions a restore of this keyspace takes for unused. */
+    public RevisionClock revisionClock() {
+        return state.revisionClock();
     }
 
     /** The active alarms, in the order of their members' ids. */

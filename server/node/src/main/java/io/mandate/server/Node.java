@@ -3,7 +3,9 @@ package io.mandate.server;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
+import io.mandate.server.backup.RecoveryFinisher;
 import io.mandate.server.backup.Restore;
+import io.mandate.server.backup.RevisionWatch;
 import io.mandate.server.backup.ScheduledBackups;
 import io.mandate.server.etcd.EtcdApi;
 import io.mandate.server.etcd.InProcessServer;
@@ -31,6 +33,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -66,6 +69,7 @@ public final class Node implements AutoCloseable {
     private final NodeOptions options;
     private final OpenParts parts;
     private final ScheduledExecutorService scheduler;
+    private final RecoveryFinisher recoveries;
     private final InProcessServer inProcess;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
@@ -89,6 +93,11 @@ public final class Node implements AutoCloseable {
         this.scheduler =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-housekeeping", true));
         parts.add(scheduler::shutdownNow);
+        this.recoveries = new RecoveryFinisher(
+                host.replicas(),
+                InstantSource.system(),
+                millis -> task -> scheduler.schedule(task, millis, TimeUnit.MILLISECONDS));
+        RevisionWatch.start(host.replicas(), scheduler, metrics);
         EtcdApi api = parts.add(new EtcdApi(
                 groups,
                 host.members(),
@@ -254,7 +263,7 @@ public final class Node implements AutoCloseable {
                 List.of(options.cluster().ownUrl().toString()),
                 options.advertiseClientUrls().stream().map(URI::toString).toList());
         replica.propose(Request.of(new Command.PublishMember(self)))
-                .thenCompose(outcome -> finishRecovery(replica))
+                .thenCompose(outcome -> recoveries.finish(replica.group()))
                 .thenCompose(recovered -> replica.readBarrier())
                 .whenComplete((outcome, failure) -> {
                     if (failure == null) {
@@ -269,16 +278,6 @@ public final class Node implements AutoCloseable {
                         LOG.debug("publish-stopped group={} cause=\"the node is closed\"", replica.group());
                     }
                 });
-    }
-
-    /** Of the proposals of all restored members, the first takes effect. */
-    private static CompletableFuture<Void> finishRecovery(RaftReplica replica) {
-        if (!replica.keyspace().isRecovering()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-        return replica.propose(Request.of(new Command.FinishRecovery(nowMicros)))
-                .thenAccept(outcome -> LOG.info("recovered group={} revision={}", replica.group(), outcome.revision()));
     }
 
     /** Completes when every group has a leader and this node serves it. */

@@ -16,6 +16,7 @@ public sealed interface Command
                 AuthChange,
                 Command.AuthFence,
                 Command.Login,
+                Command.RaiseRevision,
                 Recovery,
                 Command.FinishRecovery {
 
@@ -53,6 +54,8 @@ public sealed interface Command
         R authFence(AuthFence fence);
 
         R login(Login login);
+
+        R raiseRevision(RaiseRevision raise);
 
         R beginRecovery(Recovery recovery);
 
@@ -148,6 +151,20 @@ public sealed interface Command
         @Override
         public <R> R accept(Handler<R> handler) {
             return handler.login(this);
+        }
+    }
+
+    /**
+     * Lets the revision leap to that of the {@link RevisionClock}, unless it is above a number already. Needs batch
+     * format 2.
+     *
+     * @param above 0 to {@link RevisionClock#ABOVE_MAX}; the new revision is larger
+     * @param nowMicros the proposer's time since 1970
+     */
+    record RaiseRevision(long above, long nowMicros) implements Command {
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.raiseRevision(this);
         }
     }
 

@@ -38,6 +38,10 @@ public final class RequestCodec {
     private static final int LOGIN = 13;
     private static final int BEGIN_RECOVERY = 14;
     private static final int FINISH_RECOVERY = 15;
+    private static final int RAISE_REVISION = 24;
+
+    /** Precedes the origin of a recovery. It is no valid bump, so 1230f2af refuses what it would finish differently. */
+    private static final long WITH_ORIGIN = -2;
 
     /** Added to the tag of a request whose permissions were checked. */
     private static final int CHECKED = 0x40;
@@ -130,6 +134,7 @@ public final class RequestCodec {
             case AUTH_CHANGE -> AuthCodec.change(in);
             case AUTH_FENCE -> new Command.AuthFence(in.number());
             case LOGIN -> AuthCodec.login(in);
+            case RAISE_REVISION -> new Command.RaiseRevision(in.number(), in.number());
             case BEGIN_RECOVERY -> recovery(in);
             case FINISH_RECOVERY -> new Command.FinishRecovery(in.number());
             default -> throw in.malformed("no command has tag " + tag);
@@ -241,6 +246,11 @@ public final class RequestCodec {
     }
 
     public static void recovery(Recovery recovery, Sink sink) {
+        if (recovery.origin() != null) {
+            sink.number(WITH_ORIGIN);
+            sink.number(recovery.savedMicros());
+            sink.number(recovery.aboveToken());
+        }
         sink.number(recovery.bump());
         sink.flag(recovery.markCompacted());
         sink.flag(recovery.keepLeases());
@@ -248,7 +258,9 @@ public final class RequestCodec {
 
     public static Recovery recovery(Source in) {
         try {
-            return new Recovery(in.number(), in.flag(), in.flag());
+            long first = in.number();
+            Recovery.Origin origin = first == WITH_ORIGIN ? new Recovery.Origin(in.number(), in.number()) : null;
+            return new Recovery(origin == null ? first : in.number(), in.flag(), in.flag(), origin);
         } catch (IllegalArgumentException wrong) {
             throw in.malformed(String.valueOf(wrong.getMessage()));
         }
@@ -327,6 +339,11 @@ public final class RequestCodec {
         @Override
         public Integer login(Command.Login login) {
             return LOGIN;
+        }
+
+        @Override
+        public Integer raiseRevision(Command.RaiseRevision raise) {
+            return RAISE_REVISION;
         }
 
         @Override
@@ -450,6 +467,13 @@ public final class RequestCodec {
         @Override
         public Boolean login(Command.Login login) {
             AuthCodec.login(login, sink);
+            return true;
+        }
+
+        @Override
+        public Boolean raiseRevision(Command.RaiseRevision raise) {
+            sink.number(raise.above());
+            sink.number(raise.nowMicros());
             return true;
         }
 

@@ -3,6 +3,7 @@ package io.mandate.keyspace.snapshot;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.MalformedDataException;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.codec.AuthCodec;
 import io.mandate.keyspace.codec.OutcomeCodec;
 import io.mandate.keyspace.codec.RequestCodec;
@@ -15,6 +16,7 @@ import io.mandate.keyspace.state.StateBuilder;
 import io.mandate.keyspace.state.StateHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,11 @@ public final class KeyspaceSnapshotReader {
     /** The size of the data that were read so far, as the space quota counts it. */
     public long sizeBytes() {
         return state.sizeBytes();
+    }
+
+    /** The revision of the snapshot, which is known as soon as its first frame has been read. */
+    public OptionalLong revision() {
+        return header == null ? OptionalLong.empty() : OptionalLong.of(header.revision());
     }
 
     /**
@@ -170,6 +177,7 @@ public final class KeyspaceSnapshotReader {
                 state.addAnswer(new ClientSession.Answer(
                         in.number(), in.number(), in.number(), OutcomeCodec.read(in), in.isAtEnd() ? 0 : in.number()));
             case SnapshotFormat.AUTH -> state.auth(AuthCodec.state(in), in.number());
+            case SnapshotFormat.CLOCK -> state.revisionClock(new RevisionClock(in.number(), in.number()));
             case SnapshotFormat.RECOVERY -> state.recovery(RequestCodec.recovery(in));
             case SnapshotFormat.BASE -> state.addVersion(version(in), false);
             case SnapshotFormat.CHANGE -> state.addVersion(version(in), true);

@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
  * frame    := length of payload (int) CRC-32C of frame number and payload (int) payload
  * payloads, joined := record*; a record may span frames
  * record   := length of type and content (int) type (byte) content
- * order    := HEADER MEMBER* ALARM* AUTH? RECOVERY? LEASE* (SESSION ANSWER*)* BASE* CHANGE* END
+ * order    := HEADER MEMBER* ALARM* AUTH? CLOCK? RECOVERY? LEASE* (SESSION ANSWER*)* BASE* CHANGE* END
  * </pre>
  *
  * BASE records are the keys that were last changed before the compacted revision and existed at it. CHANGE records are
@@ -46,6 +46,9 @@ final class SnapshotFormat {
     static final int END = 9;
     static final int AUTH = 10;
     static final int RECOVERY = 11;
+
+    /** Only after a restore or a raised revision that 1230f2af has no part in. That release refuses the record. */
+    static final int CLOCK = 24;
 
     private SnapshotFormat() {}
 

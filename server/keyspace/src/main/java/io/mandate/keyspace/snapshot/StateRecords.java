@@ -3,6 +3,7 @@ package io.mandate.keyspace.snapshot;
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Member;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.codec.AuthCodec;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.codec.Sink;
@@ -74,6 +75,12 @@ final class StateRecords {
             Sink record = sink.start(SnapshotFormat.AUTH);
             AuthCodec.state(captured.auth(), record);
             record.number(captured.authFence());
+            sink.end();
+        }
+        if (!captured.revisionClock().equals(RevisionClock.INITIAL)) {
+            Sink record = sink.start(SnapshotFormat.CLOCK);
+            record.number(captured.revisionClock().lead());
+            record.number(captured.revisionClock().restoredMicros());
             sink.end();
         }
         if (captured.recovery() != null) {

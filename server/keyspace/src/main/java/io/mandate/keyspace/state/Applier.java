@@ -12,6 +12,7 @@ import io.mandate.keyspace.api.Outcome.Refused.Reason;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RequestRules;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.dedup.ClientSession;
 import io.mandate.keyspace.index.LeaseEntry;
@@ -24,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes commands. Used by the writer only. */
 public final class Applier implements Command.Handler<Applied> {
-    /** For a clock that is far behind: a day of writes at 100,000 a second. */
-    private static final long CLOCK_BUMP_MIN = 10_000_000_000L;
-
     private final State state;
 
     // The following fields describe the request that is being applied.
@@ -291,11 +289,25 @@ public final class Applier implements Command.Handler<Applied> {
     }
 
     @Override
+    public Applied raiseRevision(Command.RaiseRevision raise) {
+        Reason reason = alarmAgainst(raise);
+        if (reason != null) {
+            return refused(reason);
+        }
+        if (state.revision() <= raise.above()) {
+            state.revisionClock(state.revisionClock().above(raise.above(), raise.nowMicros(), raise.nowMicros()));
+            state.publish(state.revisionClock().at(raise.nowMicros()));
+        }
+        return done();
+    }
+
+    @Override
     public Applied beginRecovery(Recovery recovery) {
+        state.revisionClock(recovery.clockAtBegin(state.revisionClock(), state.revision()));
         state.members(List.of());
         state.alarms(List.of());
         state.authFence(0); // the backup of group 0 may be a moment older than this one
-        state.recovery(recovery);
+        state.recovery(recovery.after(state.recovery(), state.revision()));
         return done();
     }
 
@@ -306,10 +318,9 @@ public final class Applier implements Command.Handler<Applied> {
         if (recovery == null) {
             return done();
         }
-        state.publish(
-                recovery.bump() == Recovery.BY_CLOCK
-                        ? Math.max(finish.nowMicros(), state.revision() + CLOCK_BUMP_MIN)
-                        : state.revision() + recovery.bump());
+        RevisionClock clock = state.revisionClock();
+        state.revisionClock(recovery.clockAtEnd(clock, state.revision(), finish.nowMicros()));
+        state.publish(recovery.revisionAtEnd(clock, state.revision(), finish.nowMicros()));
         if (recovery.markCompacted()) {
             state.compactedRevision(state.revision());
         }

@@ -4,6 +4,7 @@ import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.dedup.ClientSession;
 import io.mandate.keyspace.index.LeaseEntry;
 import io.mandate.keyspace.index.LongTable;
@@ -22,5 +23,6 @@ public record CapturedState(
         AuthState auth,
         long authFence,
         @Nullable Recovery recovery,
+        RevisionClock revisionClock,
         LongTable.Captured<LeaseEntry> leases,
         LongTable.Captured<ClientSession> sessions) {}

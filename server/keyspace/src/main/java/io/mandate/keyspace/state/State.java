@@ -8,6 +8,7 @@ import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.dedup.ClientSessions;
 import io.mandate.keyspace.index.HeapBytes;
 import io.mandate.keyspace.index.History;
@@ -49,6 +50,7 @@ public final class State {
     private volatile AuthState auth = AuthState.INITIAL;
     private volatile long authFence;
     private volatile @Nullable Recovery recovery;
+    private volatile RevisionClock revisionClock = RevisionClock.INITIAL;
     private volatile long heapBytes;
     private long grants;
     private long keysHeapBytes;
@@ -121,6 +123,10 @@ public final class State {
 
     public long authFence() {
         return authFence;
+    }
+
+    public RevisionClock revisionClock() {
+        return revisionClock;
     }
 
     /** The recovery that has begun and is not finished, if any. */
@@ -205,6 +211,7 @@ public final class State {
                 auth,
                 authFence,
                 recovery,
+                revisionClock,
                 leases.capture(),
                 sessions.capture());
     }
@@ -267,6 +274,10 @@ public final class State {
 
     void authFence(long newFence) {
         authFence = newFence;
+    }
+
+    void revisionClock(RevisionClock newClock) {
+        revisionClock = newClock;
     }
 
     void recovery(@Nullable Recovery newRecovery) {

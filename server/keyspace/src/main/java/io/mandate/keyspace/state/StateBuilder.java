@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.dedup.ClientSession.Answer;
 import io.mandate.keyspace.index.LeaseEntry;
 import io.mandate.keyspace.index.Version;
@@ -40,6 +41,10 @@ public final class StateBuilder {
     public void auth(AuthState auth, long fence) {
         state.auth(auth);
         state.authFence(fence);
+    }
+
+    public void revisionClock(RevisionClock clock) {
+        state.revisionClock(clock);
     }
 
     public void recovery(Recovery recovery) {

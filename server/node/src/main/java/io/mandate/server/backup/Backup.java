@@ -63,7 +63,7 @@ public final class Backup implements AutoCloseable {
                 replicas.stream().map(Replica::snapshot).toList();
         return CompletableFuture.allOf(captures.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> new Backup(
-                        replicas.get(0).status().clusterId(),
+                        replicas.get(0).clusterIdForClients(),
                         captures.stream().map(CompletableFuture::join).toList()));
     }
 

@@ -14,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 
@@ -58,6 +60,35 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
                         file + " has format " + version + ": use the release that saved it, or a newer one");
             }
             return new BackupFile(file, in.readLong(), Instant.ofEpochMilli(in.readLong()), in.readInt(), digest);
+        }
+    }
+
+    /**
+     * The revision of each group, if a file is a backup that was taken after a time; none otherwise. Reads only the
+     * first chunks of each group, which have checksums of their own.
+     */
+    static List<Long> revisionsIfLater(Path file, Instant time) {
+        try (DataInputStream in = stream(file)) {
+            if (in.readLong() != Backup.MAGIC || in.readInt() > Backup.VERSION) {
+                return List.of();
+            }
+            in.skipNBytes(Long.BYTES);
+            int groups = Instant.ofEpochMilli(in.readLong()).isAfter(time) ? in.readInt() : 0;
+            List<Long> revisions = new ArrayList<>();
+            while (revisions.size() < groups) {
+                KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
+                for (int length = in.readInt(); length > 0; length = in.readInt()) {
+                    if (reader.revision().isEmpty()) {
+                        reader.accept(ByteBuffer.wrap(in.readNBytes(Math.min(length, READ_BYTES))));
+                    } else {
+                        in.skipNBytes(length);
+                    }
+                }
+                revisions.add(reader.revision().orElse(0));
+            }
+            return revisions;
+        } catch (IOException | MalformedDataException unreadable) {
+            return List.of();
         }
     }
 

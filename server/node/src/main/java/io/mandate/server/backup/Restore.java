@@ -4,6 +4,7 @@ import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
@@ -11,8 +12,13 @@ import io.mandate.server.raft.host.StoppedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.ObjIntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,31 +34,74 @@ public final class Restore {
     /** Exists from a forced start until the first start without the flag. */
     private static final String FORCED = StoppedNode.FORCED;
 
+    /** A clock that is only this far behind is no reason to refuse: the node waits for it at its first start. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
+
     private Restore() {}
+
+    /** As {@link #fromBackup(BackupFile, Recovery, ReplicaOptions, LongConsumer, Instant)}, at the present time. */
+    public static long fromBackup(BackupFile backup, Recovery recovery, ReplicaOptions member, LongConsumer progress)
+            throws IOException {
+        return fromBackup(backup, recovery, member, progress, Instant.now());
+    }
 
     /**
      * Restores one member. The ids follow from the members, the file and the recovery: members that were restored in
      * different ways refuse each other, and so do those of the lost cluster. Returns the id of the cluster.
      *
      * @param progress is told how many bytes of the file have been read
-     * @throws IdentityException if the directory is in use, or has the data of a node
+     * @throws IdentityException if the directory is in use or has the data of a node, or if there is evidence that
+     *     tokens would repeat or fall
      */
-    public static long fromBackup(BackupFile backup, Recovery recovery, ReplicaOptions member, LongConsumer progress)
+    public static long fromBackup(
+            BackupFile backup, Recovery options, ReplicaOptions member, LongConsumer progress, Instant now)
             throws IOException {
+        Recovery recovery = options.from(ClockCheck.micros(backup.taken()));
         try (StoppedNode node = StoppedNode.lock(member)) {
             node.requireNoData();
-            long clusterId = write(backup, recovery, node, progress);
+            LaterBackups later = LaterBackups.beside(backup);
+            long clusterId = write(backup, recovery, node, progress, now, (keyspace, group) -> {
+                refuse(objection(recovery, keyspace, now), "");
+                if (recovery.bump() == Recovery.BY_CLOCK) {
+                    long first = recovery.revisionAtEnd(
+                            clockOf(recovery, keyspace), keyspace.revision(), ClockCheck.micros(now));
+                    refuse(later.objection(group, first), "");
+                }
+            });
             node.finishRestore();
             return clusterId;
         }
     }
 
-    private static long write(BackupFile backup, Recovery recovery, StoppedNode node, LongConsumer progress)
+    private static RevisionClock clockOf(Recovery recovery, Keyspace saved) {
+        return recovery.clockAtBegin(saved.revisionClock(), saved.revision());
+    }
+
+    private static Optional<String> objection(Recovery recovery, Keyspace saved, Instant now) {
+        return ClockCheck.objection(recovery, clockOf(recovery, saved), saved.revision(), now.plus(CLOCK_TOLERANCE));
+    }
+
+    private static void refuse(Optional<String> objection, String addition) {
+        if (objection.isPresent()) {
+            throw new IdentityException("fencing tokens could repeat or fall: " + objection.get() + addition);
+        }
+    }
+
+    private static long write(
+            BackupFile backup,
+            Recovery recovery,
+            StoppedNode node,
+            LongConsumer progress,
+            Instant now,
+            ObjIntConsumer<Keyspace> check)
             throws IOException {
         long clusterId = node.beginRestore(
-                backup.digest() + " " + recovery.bump() + " " + recovery.markCompacted() + " " + recovery.keepLeases());
+                backup.digest() + " " + recovery.bump() + " " + recovery.markCompacted() + " " + recovery.keepLeases()
+                        + " " + recovery.aboveToken(),
+                now);
         AtomicLong fence = new AtomicLong();
         backup.forEachGroup(progress, (keyspace, group) -> {
+            check.accept(keyspace, group);
             if (group == 0 && keyspace.auth().isEnabled()) {
                 fence.set(keyspace.auth().version());
             }
@@ -64,14 +113,20 @@ public final class Restore {
         return clusterId;
     }
 
+    /** As {@link #forceNewCluster(ReplicaOptions, Instant)}, at the present time. */
+    public static void forceNewCluster(ReplicaOptions survivor) throws IOException {
+        forceNewCluster(survivor, Instant.now());
+    }
+
     /**
      * Makes a node the only member of a new cluster, with all that is in its log. It may lack acknowledged writes, so
      * it recovers as from a backup. Can be repeated after a crash. A flag that was left in a service's settings does
      * nothing the second time: it would split the cluster that has grown since.
      *
      * @param survivor has only itself as a member
+     * @throws IdentityException if the clock is implausible; the data are unchanged then
      */
-    public static void forceNewCluster(ReplicaOptions survivor) throws IOException {
+    public static void forceNewCluster(ReplicaOptions survivor, Instant now) throws IOException {
         Path file = survivor.dataDirectory().resolve(SURVIVOR);
         Path forced = survivor.dataDirectory().resolve(FORCED);
         try (StoppedNode node = StoppedNode.lock(survivor)) {
@@ -81,16 +136,31 @@ public final class Restore {
                             + " remove it; to force again, start once without it\"");
                     return;
                 }
-                try (Backup backup = new Backup(
-                        node.clusterId(),
-                        node.replay().stream().map(Keyspace::capture).toList())) {
-                    PrivateFiles.write(file, backup::writeTo);
-                }
+                saveSurvivor(node, file, now);
             }
-            long clusterId = write(BackupFile.open(file), Recovery.SAFE, node, read -> {});
+            Recovery recovery = Recovery.SAFE.from(ClockCheck.micros(now));
+            long clusterId = write(BackupFile.open(file), recovery, node, read -> {}, now, (keyspace, group) -> {});
             PrivateFiles.write(forced, out -> {});
             node.finishRestore();
             LOG.warn("new-cluster-forced cluster={} earlier-data={}", Long.toHexString(clusterId), file);
+        }
+    }
+
+    /** The time is checked first, because opening the log may change when it was last written. */
+    private static void saveSurvivor(StoppedNode node, Path file, Instant now) throws IOException {
+        refuse(
+                ClockCheck.faultOfTime(node.lastWritten(), now.plus(CLOCK_TOLERANCE)),
+                ". Set the clock. If it is right, 'touch' the files in " + file.resolveSibling("log"));
+        long clusterId = node.clusterId();
+        List<Keyspace> groups = node.replay();
+        try (Backup backup =
+                new Backup(clusterId, groups.stream().map(Keyspace::capture).toList())) {
+            PrivateFiles.write(file, backup::writeTo);
+        }
+        for (Keyspace group : groups) {
+            refuse(
+                    objection(Recovery.SAFE.from(ClockCheck.micros(now)), group, now),
+                    ". The snapshot for that is " + file);
         }
     }
 

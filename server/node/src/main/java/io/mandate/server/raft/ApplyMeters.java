@@ -201,6 +201,11 @@ public final class ApplyMeters {
         }
 
         @Override
+        public String raiseRevision(Command.RaiseRevision raise) {
+            return "Recovery";
+        }
+
+        @Override
         public String beginRecovery(Recovery recovery) {
             return "Recovery";
         }

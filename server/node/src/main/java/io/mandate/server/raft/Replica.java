@@ -87,6 +87,16 @@ public interface Replica {
 
     ReplicaStatus status();
 
+    /** The cluster id for clients, which also tells two restores of one file apart. Cheap enough for every response. */
+    default long clusterIdForClients() {
+        return status().clusterId();
+    }
+
+    /** Whether all members are known to read batch format 2, so that its commands may be proposed. */
+    default boolean mayProposeFormat2() {
+        return true;
+    }
+
     /** The memory of the node, which all its groups share. */
     default MemoryBudget memory() {
         return MemoryBudget.ofThisJvm();

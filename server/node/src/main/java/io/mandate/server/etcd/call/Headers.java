@@ -2,24 +2,21 @@ package io.mandate.server.etcd.call;
 
 import io.mandate.etcdapi.ResponseHeader;
 import io.mandate.server.raft.Replica;
-import io.mandate.server.raft.ReplicaStatus;
 
 /** Builds response headers: the cluster and member ids, the Raft term, and the revision. Thread-safe. */
 public final class Headers {
     private final Replica replica;
-    private final ResponseHeader identity;
+    private final long memberId;
 
     public Headers(Replica replica) {
         this.replica = replica;
-        ReplicaStatus status = replica.status();
-        this.identity = ResponseHeader.newBuilder()
-                .setClusterId(status.clusterId())
-                .setMemberId(status.memberId())
-                .build();
+        this.memberId = replica.status().memberId();
     }
 
     public ResponseHeader at(long revision) {
-        return identity.toBuilder()
+        return ResponseHeader.newBuilder()
+                .setClusterId(replica.clusterIdForClients())
+                .setMemberId(memberId)
                 .setRevision(revision)
                 .setRaftTerm(replica.term())
                 .build();

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *       hexadecimal, is the client session.
  *   <li>{@code mandate-lease-ttl-millis: N}: the TTL of a granted lease in milliseconds, instead of the request's
  *       seconds.
+ *   <li>{@code mandate-revision-above: N}: an empty transaction raises the revision above N.
  *   <li>{@code mandate-hello: anything}: the response's metadata have {@code mandate-hello: mandate}, by which a client
  *       can tell this server from an etcd, and {@code mandate-groups: N}, the number of groups. (The call's group is
  *       read by {@link GroupDispatch}.)
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestMetadata implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
+    private static final Metadata.Key<String> REVISION_ABOVE = key("mandate-revision-above");
     private static final Pattern REQUEST_ID_FORM = Pattern.compile("([0-9a-f]{1,16})/([1-9][0-9]{0,17})");
 
     /** The shortest TTL: it must cover renewals at every third of it, and a failover of the store. */
@@ -50,6 +52,7 @@ public final class RequestMetadata implements ServerInterceptor {
     private static final Context.Key<Boolean> REQUIRES_LEADER = Context.key("requires-leader");
     private static final Context.Key<RequestId> ID = Context.key("request-id");
     private static final Context.Key<Long> TTL = Context.key("lease-ttl-millis");
+    private static final Context.Key<String> ABOVE = Context.key("revision-above");
     private static final Context.Key<Credentials> CREDENTIALS = Context.keyWithDefault("credentials", Credentials.NONE);
 
     private final Replica replica;
@@ -83,6 +86,11 @@ public final class RequestMetadata implements ServerInterceptor {
 
     public static @Nullable RequestId requestId() {
         return ID.get();
+    }
+
+    /** As the client has written it. */
+    public static @Nullable String revisionAbove() {
+        return ABOVE.get();
     }
 
     public static OptionalLong leaseTtlMillis() {
@@ -132,6 +140,10 @@ public final class RequestMetadata implements ServerInterceptor {
                                 + ttlMillis + "' is not a number of " + TTL_MILLIS_MIN + " or more"));
             }
             context = context.withValue(TTL, Long.parseLong(ttlMillis));
+        }
+        String above = metadata.get(REVISION_ABOVE);
+        if (above != null) {
+            context = context.withValue(ABOVE, above);
         }
         ServerCall<ReqT, RespT> identified = metadata.containsKey(HELLO) ? withMandateHeaders(call) : call;
         return context == Context.current()

@@ -114,6 +114,11 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> responses) {
+        String above = isEmpty(request) ? RequestMetadata.revisionAbove() : null;
+        if (above != null) {
+            raiseRevision(above, responses);
+            return;
+        }
         CompletableFuture<Outcome> result = toFailedFuture(() -> {
             TxnOperation.Txn txn = translation.txn(request);
             return txn.isReadOnly()
@@ -127,6 +132,20 @@ public final class KvService extends KVGrpc.KVImplBase {
             Outcome.Decided decided = UnaryResponses.expect(outcome, Outcome.Decided.class);
             return ResponseTranslation.decided(decided)
                     .setHeader(headers.at(decided.revision()))
+                    .build();
+        });
+    }
+
+    private static boolean isEmpty(TxnRequest request) {
+        return request.getCompareCount() + request.getSuccessCount() + request.getFailureCount() == 0;
+    }
+
+    private void raiseRevision(String above, StreamObserver<TxnResponse> responses) {
+        UnaryResponses.send(toFailedFuture(() -> write(RevisionRaise.of(above, replica))), responses, outcome -> {
+            Outcome.Done done = UnaryResponses.expect(outcome, Outcome.Done.class);
+            return TxnResponse.newBuilder()
+                    .setHeader(headers.at(done.revision()))
+                    .setSucceeded(true)
                     .build();
         });
     }

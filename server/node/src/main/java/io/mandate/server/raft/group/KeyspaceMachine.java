@@ -106,7 +106,8 @@ final class KeyspaceMachine {
                 answerBytes += rules.isReplicated() ? 0 : AnswerSize.of(result.outcome());
             }
             addUnpublished(request, result);
-            if (request.command() instanceof Command.FinishRecovery) {
+            if (request.command() instanceof Command.FinishRecovery
+                    || request.command() instanceof Command.RaiseRevision) {
                 install(keyspace); // the revision has leapt without events
             }
         }

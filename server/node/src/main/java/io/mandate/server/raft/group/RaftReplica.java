@@ -15,12 +15,14 @@ import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
 import io.mandate.server.raft.StateMachineListener;
+import io.mandate.server.raft.identity.RestoredIds;
 import io.mandate.server.raft.leader.KnownLeader;
 import io.mandate.server.raft.leader.LeaderCalls;
 import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.proposal.Proposal;
 import io.mandate.server.raft.proposal.ProposalQueue;
 import io.mandate.server.raft.snapshot.GroupSnapshots;
+import io.mandate.server.raft.transport.PeerVersions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -161,6 +163,17 @@ public final class RaftReplica implements Replica {
                 Math.max(applier.committedIndex(), applied),
                 applied,
                 queue.pending());
+    }
+
+    @Override
+    public long clusterIdForClients() {
+        return RestoredIds.forClients(
+                context.options().clusterId(), keyspace().revisionClock().restoredMicros());
+    }
+
+    @Override
+    public boolean mayProposeFormat2() {
+        return context.network().commonVersion() >= PeerVersions.V3;
     }
 
     @Override

@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** Which nodes may connect: those of this cluster that are members, each with the disk that it had. Thread-safe. */
 final class PeerAdmission implements PeerRules {
     private final Identity identity;
+    private final RestoredFounders founders;
 
     /** Null until {@link #consult} is called. */
     private volatile @Nullable PeerDirectory directory;
 
-    PeerAdmission(Identity identity) {
+    PeerAdmission(Identity identity, RestoredFounders founders) {
         this.identity = identity;
+        this.founders = founders;
     }
 
     /**
@@ -36,7 +38,7 @@ final class PeerAdmission implements PeerRules {
 
     @Override
     public Optional<String> rejectionReason(PeerHello other) {
-        Optional<String> foreign = identity.rejectionReason(other);
+        Optional<String> foreign = identity.rejectionReason(other).or(() -> founders.rejectionOf(other));
         if (foreign.isPresent()) {
             return foreign;
         }
@@ -55,7 +57,11 @@ final class PeerAdmission implements PeerRules {
                     + Long.toHexString(self) + ", knows: check --initial-cluster and --name on both. A member that was"
                     + " just added is accepted soon");
         }
-        Optional<String> otherDisk = identity.disks().rejectionOf(other, members.isMember(id));
+        boolean deferred = founders.isUnknown(id);
+        if (deferred) {
+            founders.accepted(other);
+        }
+        Optional<String> otherDisk = identity.disks().rejectionOf(other, members.isMember(id) && !deferred);
         if (otherDisk.isEmpty()) {
             members.isAt(id, other.peerUrl());
         }
@@ -64,7 +70,7 @@ final class PeerAdmission implements PeerRules {
 
     @Override
     public boolean isRemoved(long member) {
-        return directory().isRemoved(member);
+        return directory().isRemoved(member) && !founders.isOfAnotherRestore(member);
     }
 
     /**

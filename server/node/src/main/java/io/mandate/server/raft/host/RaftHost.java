@@ -78,6 +78,7 @@ public final class RaftHost implements AutoCloseable {
     private final ReplicaOptions flags;
 
     private final Identity identity;
+    private final RestoredFounders founders;
     private final RelievedEventLoop loop;
     private final LoopWatchdog watchdog;
     private final PeerTransport transport;
@@ -126,7 +127,8 @@ public final class RaftHost implements AutoCloseable {
         this.identity = identity;
         this.options = identity.options();
         this.loop = new RelievedEventLoop();
-        PeerAdmission admission = new PeerAdmission(identity);
+        this.founders = new RestoredFounders(identity);
+        PeerAdmission admission = new PeerAdmission(identity, founders);
         this.transport = new PeerTransport(
                 identity.hello(versions, given.peerUrl(given.ownAddress())),
                 options.others(),
@@ -274,6 +276,7 @@ public final class RaftHost implements AutoCloseable {
                         ? options.others().keySet()
                         : List.of());
         SurvivorWatch survivors = new SurvivorWatch(identity, driver, background);
+        transport.addListener(founders);
         transport.addListener(survivors);
         transport.connect();
         handshake.requireAccepted(options);
@@ -284,6 +287,7 @@ public final class RaftHost implements AutoCloseable {
         Configuration initial = identity.isBootstrapped() ? Members.initialConfiguration(options) : Configuration.EMPTY;
         driver.start(opened, initial);
         watchdog.start();
+        founders.start(replicas(), transport);
         survivors.start();
         transport.handle(0, PeerMessages.REPORT, request -> ownReport().thenApply(NodeReport::encode));
         transport.addListener(new PeerListener() {

@@ -8,7 +8,6 @@ import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
 import io.mandate.server.files.FoundDamage;
 import io.mandate.server.files.PrivateFiles;
-import io.mandate.server.files.Sha256;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
@@ -19,6 +18,7 @@ import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.codec.LogEntries;
 import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.identity.RestoredIds;
 import io.mandate.server.raft.proposal.RequestBatch;
 import io.mandate.server.raft.snapshot.SnapshotFiles;
 import io.mandate.server.raft.snapshot.StartingSnapshot;
@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ public final class StoppedNode implements AutoCloseable {
     private static final List<String> DATA = List.of("identity", "members", "log", "snapshots");
 
     /** A new cluster's log begins after this, so every member that joins later is sent the snapshot. */
-    private static final Position RESTORED = new Position(1, 1);
+    static final Position RESTORED = new Position(1, 1);
 
     private final Path directory;
     private final FileChannel lock;
@@ -92,6 +93,20 @@ public final class StoppedNode implements AutoCloseable {
         return Identity.open(options, lock).options().clusterId();
     }
 
+    /** When the log was last written, by the file system; {@link Instant#EPOCH} if there is none. */
+    public Instant lastWritten() throws IOException {
+        Instant last = Instant.EPOCH;
+        if (Files.isDirectory(directory.resolve("log"))) {
+            try (Stream<Path> files = Files.list(directory.resolve("log"))) {
+                for (Path file : files.toList()) {
+                    Instant written = Files.getLastModifiedTime(file).toInstant();
+                    last = written.isAfter(last) ? written : last;
+                }
+            }
+        }
+        return last;
+    }
+
     /**
      * The keyspace of each group after all entries of its log: the node does not know which of the last ones were
      * acknowledged.
@@ -137,12 +152,12 @@ public final class StoppedNode implements AutoCloseable {
      *
      * @param origin the same on all members of the new cluster
      */
-    public long beginRestore(String origin) throws IOException {
+    public long beginRestore(String origin, Instant now) throws IOException {
         PrivateFiles.write(directory.resolve(Identity.RESTORING), out -> {});
         for (String name : DATA) {
             delete(directory.resolve(name));
         }
-        LongUnaryOperator renamed = id -> Sha256.id(id + " " + origin);
+        LongUnaryOperator renamed = RestoredIds.renaming(origin, options.peers().size(), now);
         options = options.in(
                 renamed.applyAsLong(options.clusterId()),
                 renamed.applyAsLong(options.memberId()),

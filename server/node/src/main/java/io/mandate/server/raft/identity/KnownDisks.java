@@ -86,6 +86,11 @@ public final class KnownDisks {
         return Optional.empty();
     }
 
+    /** Whether a member's disk is stored. */
+    public synchronized boolean knows(long member) {
+        return values.containsKey(Long.toHexString(member));
+    }
+
     /** How the rejection of a member's disk begins. The member recognizes it by that, so it is part of the protocol. */
     public static String hadAnotherDisk(long member) {
         return "member " + Long.toHexString(member) + " had another disk before";

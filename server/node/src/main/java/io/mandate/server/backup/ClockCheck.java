@@ -1,0 +1,63 @@
+package io.mandate.server.backup;
+
+import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RevisionClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Compares the time of a restore with what the restored data know of time. */
+final class ClockCheck {
+    /** A clock that is further ahead of a backup is more likely wrong than the backup is that old. */
+    private static final Duration AGE_MAX = Duration.ofDays(5 * 365);
+
+    static final String ABOVE_TOKEN = "restore with --above-token N, where N is the largest fencing token that any"
+            + " guard has seen (docs/server/backup.md)";
+
+    private ClockCheck() {}
+
+    /** The microseconds since 1970; 0 for an earlier time. */
+    static long micros(Instant time) {
+        return Math.max(
+                0, TimeUnit.SECONDS.toMicros(time.getEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(time.getNano()));
+    }
+
+    /** Returns why tokens could repeat or fall if a keyspace finished its recovery now, with the remedy. */
+    static Optional<String> objection(Recovery recovery, RevisionClock clock, long revision, Instant now) {
+        if (!recovery.reliesOnClock()) {
+            return Optional.empty();
+        }
+        return faultOfTime(Instant.EPOCH.plus(recovery.savedMicros(), ChronoUnit.MICROS), now)
+                .or(() -> faultOfRevision(clock, revision, now))
+                .map(fault -> fault + ". Set the clock. If it is right, " + ABOVE_TOKEN);
+    }
+
+    /** @param written {@link Instant#EPOCH} if it is unknown */
+    static Optional<String> faultOfTime(Instant written, Instant now) {
+        if (now.isBefore(written)) {
+            return Optional.of(shows(now) + "which is before the data were written, at " + written);
+        }
+        if (written.isAfter(Instant.EPOCH) && now.isAfter(written.plus(AGE_MAX))) {
+            return Optional.of(shows(now) + "more than " + AGE_MAX.toDays() + " days after the data were written, at "
+                    + written + ": if it is ahead, a later restore would lower the tokens");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> faultOfRevision(RevisionClock clock, long revision, Instant now) {
+        long reached = clock.at(micros(now));
+        if (reached <= revision) {
+            return Optional.of(shows(now) + "which stands for revision " + reached + ", but the data have revision "
+                    + revision + ": the clock is behind their last restore, or their revisions have outrun it");
+        }
+        return RevisionClock.INITIAL.at(micros(now)) >= RevisionClock.WIDE
+                ? Optional.of(shows(now) + "so far ahead that revisions would have more than 14 digits")
+                : Optional.empty();
+    }
+
+    private static String shows(Instant now) {
+        return "the clock shows about " + now.truncatedTo(ChronoUnit.MINUTES) + ", ";
+    }
+}

@@ -1,0 +1,52 @@
+package io.mandate.server.backup;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The later backups in the directory of one that is restored. A backup knows nothing of what came after it, such as a
+ * restore by 1230f2af, and these are all that can show it. They only ever refuse a restore: each member has other files
+ * beside its copy, and all must begin with the same state.
+ */
+final class LaterBackups {
+    /** The file may be in a directory that has much else. */
+    private static final int FILES_MAX = 10_000;
+
+    private record Later(Path file, List<Long> revisions) {}
+
+    private final List<Later> backups;
+
+    private LaterBackups(List<Later> backups) {
+        this.backups = backups;
+    }
+
+    /** What cannot be read is no evidence. */
+    static LaterBackups beside(BackupFile backup) {
+        try (Stream<Path> files = Files.list(backup.file().toAbsolutePath().getParent())) {
+            return new LaterBackups(files.limit(FILES_MAX)
+                    .filter(Files::isRegularFile)
+                    .map(file -> new Later(file, BackupFile.revisionsIfLater(file, backup.taken())))
+                    .filter(later -> later.revisions().size() == backup.groups())
+                    .toList());
+        } catch (IOException | UncheckedIOException unreadable) {
+            return new LaterBackups(List.of());
+        }
+    }
+
+    /** Returns why a group must not go on from a revision, with the remedy. */
+    Optional<String> objection(int group, long revision) {
+        return backups.stream()
+                .max(Comparator.comparing(later -> later.revisions().get(group)))
+                .filter(later -> later.revisions().get(group) >= revision)
+                .map(later -> "group " + group + " would go on from revision " + revision + ", but the later snapshot "
+                        + later.file() + " has revision " + later.revisions().get(group) + ". If that is of another"
+                        + " store, move one of the files to another directory. Otherwise check the clock, and "
+                        + ClockCheck.ABOVE_TOKEN + ", and no less than that revision");
+    }
+}

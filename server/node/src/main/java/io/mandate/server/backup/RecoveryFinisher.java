@@ -1,0 +1,109 @@
+package io.mandate.server.backup;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RevisionClock;
+import io.mandate.server.raft.Replica;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finishes the recovery of a restored node's groups. Group 0 takes the time, and the others take that of group 0, so
+ * that all show clients one cluster id. Of the proposals of all members, the first takes effect. Thread-safe.
+ */
+public final class RecoveryFinisher {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryFinisher.class);
+
+    /** A wrong clock may be set at any time, and another member's may be right. */
+    private static final long CLOCK_RETRY_MILLIS = 1_000;
+
+    private static final int RETRIES_PER_LINE = 30;
+    private static final long GROUP_ZERO_RETRY_MILLIS = 20;
+
+    private final List<? extends Replica> replicas;
+    private final InstantSource clock;
+    private final LongFunction<Executor> afterMillis;
+
+    /**
+     * Creates the finisher.
+     *
+     * @param afterMillis gives an executor that runs a task after so many milliseconds
+     */
+    public RecoveryFinisher(List<? extends Replica> replicas, InstantSource clock, LongFunction<Executor> afterMillis) {
+        this.replicas = replicas;
+        this.clock = clock;
+        this.afterMillis = afterMillis;
+    }
+
+    /** Completes when a group is not recovering, which waits for a plausible time. Fails if a proposal does. */
+    public CompletableFuture<Void> finish(int group) {
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        attempt(group, 0, finished);
+        return finished;
+    }
+
+    private void attempt(int group, int retries, CompletableFuture<Void> finished) {
+        Optional<Recovery> recovery = replicas.get(group).keyspace().recovery();
+        Keyspace groupZero = replicas.get(0).keyspace();
+        Instant now = clock.instant();
+        if (recovery.isEmpty()) {
+            finished.complete(null);
+        } else if (recovery.get().origin() == null) {
+            propose(group, ClockCheck.micros(now), finished);
+        } else if (group > 0 && groupZero.isRecovering()) {
+            afterMillis.apply(GROUP_ZERO_RETRY_MILLIS).execute(() -> attempt(group, 0, finished));
+        } else if (group > 0) {
+            propose(group, groupZero.revisionClock().restoredMicros(), finished);
+        } else {
+            Optional<String> objection = replicas.stream()
+                    .flatMap(replica -> objection(replica.keyspace(), now).stream())
+                    .findFirst();
+            if (objection.isEmpty()) {
+                afterMillis.apply(millisToStayBehindClock()).execute(() -> propose(0, ClockCheck.micros(now), finished));
+                return;
+            }
+            if (retries == 0) {
+                LOG.error("recovery-waits cause=\"{}\"", objection.get());
+            }
+            afterMillis.apply(CLOCK_RETRY_MILLIS).execute(() -> attempt(0, (retries + 1) % RETRIES_PER_LINE, finished));
+        }
+    }
+
+    private static Optional<String> objection(Keyspace keyspace, Instant now) {
+        return keyspace.recovery()
+                .flatMap(recovery ->
+                        ClockCheck.objection(recovery, keyspace.revisionClock(), keyspace.revision(), now));
+    }
+
+    /**
+     * Each lease that the recovery ends may take a revision. The clock must have passed those before the first token
+     * is given out, or a restore right after this one could repeat it.
+     */
+    private long millisToStayBehindClock() {
+        long leases = replicas.stream()
+                .mapToLong(replica -> replica.keyspace().leaseCount())
+                .max()
+                .orElse(0);
+        return leases * RevisionClock.MICROS_PER_REVISION / 1_000 + 1;
+    }
+
+    private void propose(int group, long micros, CompletableFuture<Void> finished) {
+        replicas.get(group).propose(Request.of(new Command.FinishRecovery(micros))).whenComplete((outcome, failure) -> {
+            if (failure == null) {
+                LOG.info("recovered group={} revision={}", group, outcome.revision());
+                finished.complete(null);
+            } else {
+                finished.completeExceptionally(failure);
+            }
+        });
+    }
+}

@@ -1,0 +1,38 @@
+package io.mandate.server.etcd.kv;
+
+import io.grpc.Status;
+import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.RevisionClock;
+import io.mandate.server.raft.Replica;
+import java.math.BigInteger;
+import java.util.concurrent.TimeUnit;
+
+/** Translates {@code mandate-revision-above}, by which fencing tokens get above those of a store that is left. */
+final class RevisionRaise {
+    private RevisionRaise() {}
+
+    /** Returns the command, or throws the refusal. */
+    static Command of(String above, Replica replica) {
+        if (!above.matches("[0-9]{1,19}")
+                || new BigInteger(above).compareTo(BigInteger.valueOf(RevisionClock.ABOVE_MAX)) > 0) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("mandate: metadata mandate-revision-above '" + above
+                            + "' is not a number from 0 to " + RevisionClock.ABOVE_MAX)
+                    .asRuntimeException();
+        }
+        if (!replica.mayProposeFormat2()) {
+            throw Status.FAILED_PRECONDITION
+                    .withDescription("mandate: the revision cannot be raised while a member runs an older release,"
+                            + " or has not been reached: upgrade and start all members")
+                    .asRuntimeException();
+        }
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        if (RevisionClock.INITIAL.at(nowMicros) >= RevisionClock.WIDE) {
+            throw Status.FAILED_PRECONDITION
+                    .withDescription("mandate: a raised revision follows from the time, and this member's clock is"
+                            + " decades ahead: set the clock")
+                    .asRuntimeException();
+        }
+        return new Command.RaiseRevision(Long.parseLong(above), nowMicros);
+    }
+}
