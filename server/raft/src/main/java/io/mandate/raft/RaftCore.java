@@ -2,20 +2,11 @@ package io.mandate.raft;
 
 import static io.mandate.raft.Invariants.check;
 
-import io.mandate.raft.Message.Abstention;
-import io.mandate.raft.Message.AppendRejection;
-import io.mandate.raft.Message.AppendRequest;
-import io.mandate.raft.Message.AppendResponse;
-import io.mandate.raft.Message.CandidacyRequest;
 import io.mandate.raft.Message.ReadRequest;
-import io.mandate.raft.Message.ReadResponse;
 import io.mandate.raft.Message.RecoveryRequest;
-import io.mandate.raft.Message.RecoveryResponse;
 import io.mandate.raft.Message.Reminder;
-import io.mandate.raft.Message.SnapshotReceived;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteRequest.Purpose;
-import io.mandate.raft.Message.VoteResponse;
 import io.mandate.raft.Ready.LogRead;
 import io.mandate.raft.Ready.ReadsReady;
 import io.mandate.raft.Ready.SnapshotRequest;
@@ -68,7 +59,7 @@ public final class RaftCore {
     private final RaftLog log;
     private final Reads reads;
     private final Promises promises;
-    private final Message.Handler receiver = new Receiver();
+    private final Receiver receiver;
     private long nowNanos;
     private Ballot ballot;
     private Role role;
@@ -123,6 +114,7 @@ public final class RaftCore {
         this.ballot = ballot.isSettledBy(log.last()) ? ballot.withDoubt(Position.ZERO) : ballot;
         this.reads = new Reads(random.nextLong(Long.MAX_VALUE / 2), options.heartbeatNanos());
         this.promises = new Promises(this, log, self);
+        this.receiver = new Receiver(this, log, promises, self, options.electionTimeoutNanos());
         if (ballot.vote() != Ballot.NOBODY) {
             promises.note(ballot.vote(), ballot.term(), Position.ZERO);
         }
@@ -153,30 +145,13 @@ public final class RaftCore {
         if (message.to() != self) {
             throw new IllegalArgumentException("member " + self + " got a message to " + message.to());
         }
-        if (message instanceof Reminder) {
-            message.accept(receiver);
-            return;
-        }
-        if (message instanceof VoteRequest) {
-            // The answer can raise the candidate's term or elect it, and then it would be too late.
-            promises.tell(message.from());
-        }
-        if (message.term() < ballot.term()) {
-            refuse(message);
-            return;
-        }
-        if (message.term() > ballot.term()) {
-            if (message instanceof VoteRequest request && request.purpose() != Purpose.TRANSFER && hearsLeader()) {
-                return; // the candidate was cut off, or removed: it must not depose a working leader (§4.2.3)
-            }
-            follow(message.term(), Ballot.NOBODY);
-        }
-        message.accept(receiver);
+        receiver.receive(message);
     }
 
     /**
      * An entry that all members have acknowledged, or {@link Position#ZERO}. The caller may store it with its writes,
-     * and {@linkplain #recallAcknowledgedByAll give it back} after a restart, so that an older disk is noticed even then.
+     * and {@linkplain #recallAcknowledgedByAll give it back} after a restart, so that an older disk is noticed even
+     * then.
      */
     public Position acknowledgedByAll() {
         return promises.ofAll();
@@ -355,7 +330,7 @@ public final class RaftCore {
         }
     }
 
-    private boolean mayCampaign() {
+    boolean mayCampaign() {
         return !refrains && !ballot.isRecovering();
     }
 
@@ -482,7 +457,30 @@ public final class RaftCore {
             Configuration configuration,
             Map<Long, Long> matchIndexes) {}
 
-    // What the roles use.
+    // What the roles and the receiver use.
+
+    Role role() {
+        return role;
+    }
+
+    boolean wantsCommits() {
+        return wantsCommits;
+    }
+
+    long recoveryNonce() {
+        return recoveryNonce;
+    }
+
+    /** Sends a message when all that this member has been given so far is durable. */
+    void sendWhenDurable(Message message) {
+        durableMessages.add(message);
+    }
+
+    /** A snapshot replaces the whole log. */
+    void restore(Snapshot snapshot) {
+        log.restore(snapshot);
+        restored = snapshot;
+    }
 
     /** Sends a message as soon as this member's term and vote are durable: at once, unless they have just changed. */
     void send(Message message) {
@@ -519,7 +517,7 @@ public final class RaftCore {
 
     // Transitions.
 
-    private void setBallot(Ballot next) {
+    void setBallot(Ballot next) {
         check(next.term() >= ballot.term(), "the term falls from %d to %d", ballot.term(), next.term());
         check(
                 next.term() > ballot.term() || ballot.vote() == Ballot.NOBODY,
@@ -533,12 +531,12 @@ public final class RaftCore {
         ballotChanged = true;
     }
 
-    private void setDoubt(Position doubt) {
+    void setDoubt(Position doubt) {
         ballot = ballot.withDoubt(doubt);
         ballotChanged = true;
     }
 
-    private Follower follow(long term, long leader) {
+    Follower follow(long term, long leader) {
         check(term >= ballot.term(), "term %d is followed in term %d", term, ballot.term());
         if (role instanceof Leader deposed) {
             deposed.sharePromises();
@@ -555,7 +553,7 @@ public final class RaftCore {
         return follower;
     }
 
-    private void stand(Purpose purpose) {
+    void stand(Purpose purpose) {
         check(!(role instanceof Leader), "the leader of term %d stands for election", ballot.term());
         check(log.mayStand(self), "a member that is no voter stands for election in term %d", ballot.term());
         if (purpose != Purpose.PRE_VOTE) {
@@ -577,7 +575,7 @@ public final class RaftCore {
         count(candidate);
     }
 
-    private void count(Candidate candidate) {
+    void count(Candidate candidate) {
         if (candidate.hasWon(log.configuration())) {
             if (candidate.isPreVote()) {
                 stand(Purpose.ELECTION);
@@ -595,203 +593,5 @@ public final class RaftCore {
         return hastyUntilNanos - nowNanos > 0
                 ? FIRST_CANDIDATE_NANOS + random.nextLong(NEXT_CANDIDATE_NANOS)
                 : options.electionTimeoutNanos() + random.nextLong(options.electionTimeoutNanos());
-    }
-
-    private boolean hearsLeader() {
-        return role instanceof Leader
-                || (role instanceof Follower follower && follower.hears(options.electionTimeoutNanos(), nowNanos));
-    }
-
-    /** Answers a message of an earlier term, so that its sender learns of the present one (§3.3). */
-    private void refuse(Message message) {
-        if (message instanceof VoteRequest request) {
-            boolean preVote = request.purpose() == Purpose.PRE_VOTE;
-            send(new VoteResponse(self, request.from(), ballot.term(), preVote, false));
-        } else if (message instanceof AppendRequest request) {
-            long round = ReadRounds.confirmedBy(request);
-            send(new AppendRejection(
-                    self, request.from(), ballot.term(), request.previous().index(), log.last(), round));
-        }
-    }
-
-    /** Whether the leader may count this member's answers. One that is recovering may have voted in a later term. */
-    private boolean mayBeCounted() {
-        return !ballot.isRecovering();
-    }
-
-    /** Handles the messages of the present term. */
-    private final class Receiver implements Message.Handler {
-        @Override
-        public void onVoteRequest(VoteRequest request) {
-            boolean preVote = request.purpose() == Purpose.PRE_VOTE;
-            promises.note(request.from(), request.term(), Position.ZERO);
-            // A member that is recovering does not campaign, so its longer log must not keep the others from winning.
-            Position own = ballot.isRecovering() ? log.position(log.committedIndex()) : log.last();
-            boolean granted =
-                    request.last().isUpToDateWith(own) && (preVote ? !hearsLeader() : ballot.allows(request.from()));
-            if (granted && !preVote) {
-                if (ballot.vote() == Ballot.NOBODY) {
-                    setBallot(ballot.with(ballot.term(), request.from()));
-                }
-                check(
-                        ballot.vote() == request.from(),
-                        "a vote in term %d is granted that another candidate has",
-                        ballot.term());
-                if (role.leader() == Ballot.NOBODY) {
-                    follow(ballot.term(), Ballot.NOBODY); // gives the candidate time to win
-                }
-            }
-            send(
-                    granted && !ballot.vouchesFor(request.last())
-                            ? new Abstention(self, request.from(), ballot.term(), preVote)
-                            : new VoteResponse(self, request.from(), ballot.term(), preVote, granted));
-        }
-
-        @Override
-        public void onVoteResponse(VoteResponse response) {
-            promises.note(response.from(), response.term(), Position.ZERO);
-            if (role instanceof Candidate candidate && candidate.isPreVote() == response.preVote()) {
-                candidate.voted(response.from(), response.granted());
-                count(candidate);
-            }
-        }
-
-        @Override
-        public void onAbstention(Abstention abstention) {
-            if (role instanceof Candidate candidate && candidate.isPreVote() == abstention.preVote()) {
-                candidate.abstained(abstention.from());
-                count(candidate);
-            }
-        }
-
-        @Override
-        public void onAppendRequest(AppendRequest request) {
-            Follower follower = followed(request.from());
-            boolean newRound = follower.joins(request.round());
-            if (!log.matches(request.previous())) {
-                send(new AppendRejection(
-                        self,
-                        request.from(),
-                        ballot.term(),
-                        request.previous().index(),
-                        log.lastWithin(request.previous()),
-                        mayBeCounted() ? request.round() : ReadRounds.NONE));
-                return;
-            }
-            log.merge(request.entries());
-            long lastIndex = request.lastIndex();
-            follower.verified(lastIndex);
-            log.commit(request.committedInBoth());
-            boolean durable = log.isDurable(lastIndex);
-            if (durable || request.entries().isEmpty() || newRound) {
-                send(response(request, Math.min(lastIndex, log.durableIndex())));
-            }
-            if (!durable && !request.entries().isEmpty()) {
-                durableMessages.add(response(request, lastIndex));
-            }
-        }
-
-        private Message response(AppendRequest request, long matchIndex) {
-            return response(request.from(), request.previous().index(), matchIndex, request.round());
-        }
-
-        private Message response(long leader, long requestedIndex, long matchIndex, long round) {
-            AppendResponse response =
-                    new AppendResponse(self, leader, ballot.term(), requestedIndex, matchIndex, round, wantsCommits);
-            return mayBeCounted() ? response : new RecoveryRequest(recoveryNonce, response);
-        }
-
-        /** The role after a message that only the term's leader sends. */
-        private Follower followed(long leader) {
-            if (role instanceof Leader) {
-                throw new AssertionError("members " + self + " and " + leader + " both lead in term " + ballot.term());
-            }
-            if (role instanceof Follower follower && follower.leader() == leader) {
-                follower.heard(nowNanos);
-                return follower;
-            }
-            check(role.leader() == Ballot.NOBODY, "term %d has a second leader", ballot.term());
-            return follow(ballot.term(), leader);
-        }
-
-        @Override
-        public void onAppendResponse(AppendResponse response) {
-            if (role instanceof Leader leader) {
-                leader.onAppendResponse(response);
-            }
-        }
-
-        @Override
-        public void onAppendRejection(AppendRejection rejection) {
-            if (role instanceof Leader leader) {
-                leader.onAppendRejection(rejection);
-            }
-        }
-
-        @Override
-        public void onSnapshotReceived(SnapshotReceived received) {
-            Follower follower = followed(received.from());
-            Snapshot snapshot = received.snapshot();
-            long lastIndex = snapshot.last().index();
-            if (!log.has(snapshot.last())) {
-                log.restore(snapshot);
-                restored = snapshot;
-            }
-            log.commit(lastIndex);
-            follower.verified(lastIndex);
-            durableMessages.add(response(received.from(), lastIndex, lastIndex, ReadRounds.NONE));
-        }
-
-        @Override
-        public void onReadRequest(ReadRequest request) {
-            if (role instanceof Leader leader) {
-                leader.addReads(request.from(), request.ticket());
-            }
-        }
-
-        @Override
-        public void onReadResponse(ReadResponse response) {
-            if (role instanceof Follower follower) {
-                check(
-                        follower.verifiedIndex() <= log.lastIndex(),
-                        "the log was equal to the leader's up to %d, and now ends at %d",
-                        follower.verifiedIndex(),
-                        log.lastIndex());
-                // Spares the wait for a message that says what is committed.
-                log.commit(Math.min(response.index(), follower.verifiedIndex()));
-            }
-            answerReads(response.ticket(), response.index(), 0);
-        }
-
-        @Override
-        public void onCandidacyRequest(CandidacyRequest request) {
-            if (role.leader() == request.from() && mayCampaign() && log.configuration().isVoter(self)) {
-                stand(Purpose.TRANSFER);
-            }
-        }
-
-        @Override
-        public void onReminder(Reminder reminder) {
-            if (reminder.member() != self) {
-                promises.note(reminder.member(), reminder.seenTerm(), reminder.acknowledged());
-            } else if (isRefutedBy(reminder)) {
-                beginRecovery();
-                follow(Math.max(ballot.term(), reminder.seenTerm()), Ballot.NOBODY);
-            }
-        }
-
-        @Override
-        public void onRecoveryRequest(RecoveryRequest request) {
-            if (role instanceof Leader leader) {
-                leader.onRecoveryRequest(request);
-            }
-        }
-
-        @Override
-        public void onRecoveryResponse(RecoveryResponse response) {
-            if (ballot.isRecovering() && response.nonce() == recoveryNonce) {
-                setDoubt(response.last());
-            }
-        }
     }
 }

@@ -69,7 +69,8 @@ final class TranscriptMember {
 
     /** Its last entry is unreadable, and the witness of the log says what it was. */
     void loseLastEntry() {
-        ballot = ballot.ifLost(Objects.requireNonNull(log.pollLastEntry()).getValue().position());
+        ballot = ballot.ifLost(
+                Objects.requireNonNull(log.pollLastEntry()).getValue().position());
     }
 
     void receive(Message message) {

@@ -25,7 +25,8 @@ final class LogRules {
             nextIndexes.put(group, nextAfter(item, next));
         }
         batch.notesIfLost()
-                .forEach((group, note) -> requireAtMost("a note", requireGroup(group), note, SegmentLog.NOTE_BYTES_MAX));
+                .forEach(
+                        (group, note) -> requireAtMost("a note", requireGroup(group), note, SegmentLog.NOTE_BYTES_MAX));
     }
 
     private int requireGroup(int group) {

@@ -243,7 +243,8 @@ final class Recovery {
             case TRUNCATE_SUFFIX -> group.truncateSuffix(index, segments::markDead);
             case RESET -> group.reset(index, segments::markDead);
             case NOTE -> group.note(reader.payload(offset, header));
-            case SEGMENT, GROUP, SEAL, WITNESS -> throw damaged(segment, offset, "anything but " + header.type() + " here");
+            case SEGMENT, GROUP, SEAL, WITNESS ->
+                throw damaged(segment, offset, "anything but " + header.type() + " here");
         }
     }
 

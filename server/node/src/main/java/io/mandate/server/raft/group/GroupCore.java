@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link RaftCore} of a group, which exists from the group's start on, and what it knows of the group's members.
- * It logs when a member may have lost what it acknowledged. Runs on the node's loop.
+ * The {@link RaftCore} of a group, which exists from the group's start on, and what it knows of the group's members. It
+ * logs when a member may have lost what it acknowledged. Runs on the node's loop.
  */
 public final class GroupCore {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCore.class);

@@ -153,8 +153,8 @@ class ForgetfulMemberTest {
 
     private static boolean isAcknowledgedByAll(TestCluster cluster, long member, long index) {
         RaftHost host = cluster.host(member);
-        Position known = TestCluster.get(
-                CompletableFuture.supplyAsync(host.group(0).core()::acknowledgedByAll, host.loop()));
+        Position known =
+                TestCluster.get(CompletableFuture.supplyAsync(host.group(0).core()::acknowledgedByAll, host.loop()));
         return known.index() >= index;
     }
 }

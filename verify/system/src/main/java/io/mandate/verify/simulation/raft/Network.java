@@ -65,8 +65,8 @@ final class Network {
     List<Reminder> latestRemindersOf(long member) {
         return reminders.getOrDefault(member, Map.of()).values().stream()
                 .filter(said -> said.from() != member)
-                .map(said -> new Reminder(
-                        said.from(), member, said.term(), member, said.seenTerm(), said.acknowledged()))
+                .map(said ->
+                        new Reminder(said.from(), member, said.term(), member, said.seenTerm(), said.acknowledged()))
                 .toList();
     }
 

@@ -255,7 +255,8 @@ final class SimulatedMember {
             if (later > term && leader.hasAlwaysHadVoter(member, term)) {
                 throw new Violation(
                         "Forgotten Vote",
-                        "member " + id + " counts in term " + term + ", though member " + member + " had term " + later);
+                        "member " + id + " counts in term " + term + ", though member " + member + " had term "
+                                + later);
             }
         });
     }

@@ -37,7 +37,7 @@ enum PlantedRaftMistake {
     ABSTENTIONS_NEVER_COUNTED(134, "Candidate", "isUnopposed", AlwaysFalse.class, "Progress"),
     OLDER_DISK_NOT_NOTICED(4, "Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
     UNCOMMITTED_ENTRY_TAKEN_FOR_A_PROMISE(219, "Leader", "promisedIndex", Acknowledged.class, "No False Alarm"),
-    COUNTED_WHILE_RECOVERING(4, "RaftCore", "mayBeCounted", AlwaysTrue.class, "Repair|Leader Completeness"),
+    COUNTED_WHILE_RECOVERING(4, "Receiver", "mayBeCounted", AlwaysTrue.class, "Repair|Leader Completeness"),
     RECOVERY_WITHOUT_ALL_VOTERS(224, "Recoveries", "haveAllFollowedIn", AlwaysTrue.class, "Forgotten Vote"),
 
     /** Rare: it takes the events of the thesis' figure 3.7. */

@@ -1,0 +1,254 @@
+package io.mandate.raft;
+
+import static io.mandate.raft.Invariants.check;
+
+import io.mandate.raft.Message.Abstention;
+import io.mandate.raft.Message.AppendRejection;
+import io.mandate.raft.Message.AppendRequest;
+import io.mandate.raft.Message.AppendResponse;
+import io.mandate.raft.Message.CandidacyRequest;
+import io.mandate.raft.Message.ReadRequest;
+import io.mandate.raft.Message.ReadResponse;
+import io.mandate.raft.Message.RecoveryRequest;
+import io.mandate.raft.Message.RecoveryResponse;
+import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.SnapshotReceived;
+import io.mandate.raft.Message.VoteRequest;
+import io.mandate.raft.Message.VoteRequest.Purpose;
+import io.mandate.raft.Message.VoteResponse;
+
+/** What a member does with each message of another one. {@link RaftCore} has its state, and the transitions. */
+final class Receiver implements Message.Handler {
+    private final RaftCore core;
+    private final RaftLog log;
+    private final Promises promises;
+    private final long self;
+    private final long electionTimeoutNanos;
+
+    Receiver(RaftCore core, RaftLog log, Promises promises, long self, long electionTimeoutNanos) {
+        this.core = core;
+        this.log = log;
+        this.promises = promises;
+        this.self = self;
+        this.electionTimeoutNanos = electionTimeoutNanos;
+    }
+
+    /** Only reminders, and messages of the present term, reach their handlers. */
+    void receive(Message message) {
+        if (message instanceof Reminder) {
+            message.accept(this);
+            return;
+        }
+        if (message instanceof VoteRequest) {
+            // The answer can raise the candidate's term or elect it, and then it would be too late.
+            promises.tell(message.from());
+        }
+        if (message.term() < core.term()) {
+            refuse(message);
+            return;
+        }
+        if (message.term() > core.term()) {
+            if (message instanceof VoteRequest request && request.purpose() != Purpose.TRANSFER && hearsLeader()) {
+                return; // the candidate was cut off, or removed: it must not depose a working leader (§4.2.3)
+            }
+            core.follow(message.term(), Ballot.NOBODY);
+        }
+        message.accept(this);
+    }
+
+    private boolean hearsLeader() {
+        return core.role() instanceof Leader
+                || (core.role() instanceof Follower follower && follower.hears(electionTimeoutNanos, core.nowNanos()));
+    }
+
+    /** Answers a message of an earlier term, so that its sender learns of the present one (§3.3). */
+    private void refuse(Message message) {
+        if (message instanceof VoteRequest request) {
+            boolean preVote = request.purpose() == Purpose.PRE_VOTE;
+            core.send(new VoteResponse(self, request.from(), core.term(), preVote, false));
+        } else if (message instanceof AppendRequest request) {
+            long round = ReadRounds.confirmedBy(request);
+            core.send(new AppendRejection(
+                    self, request.from(), core.term(), request.previous().index(), log.last(), round));
+        }
+    }
+
+    /** Whether the leader may count this member's answers. One that is recovering may have voted in a later term. */
+    private boolean mayBeCounted() {
+        return !core.ballot().isRecovering();
+    }
+
+    @Override
+    public void onVoteRequest(VoteRequest request) {
+        boolean preVote = request.purpose() == Purpose.PRE_VOTE;
+        promises.note(request.from(), request.term(), Position.ZERO);
+        // A member that is recovering does not campaign, so its longer log must not keep the others from winning.
+        Position own = core.ballot().isRecovering() ? log.position(log.committedIndex()) : log.last();
+        boolean granted = request.last().isUpToDateWith(own)
+                && (preVote ? !hearsLeader() : core.ballot().allows(request.from()));
+        if (granted && !preVote) {
+            if (core.ballot().vote() == Ballot.NOBODY) {
+                core.setBallot(core.ballot().with(core.term(), request.from()));
+            }
+            check(
+                    core.ballot().vote() == request.from(),
+                    "a vote in term %d is granted that another candidate has",
+                    core.term());
+            if (core.role().leader() == Ballot.NOBODY) {
+                core.follow(core.term(), Ballot.NOBODY); // gives the candidate time to win
+            }
+        }
+        core.send(
+                granted && !core.ballot().vouchesFor(request.last())
+                        ? new Abstention(self, request.from(), core.term(), preVote)
+                        : new VoteResponse(self, request.from(), core.term(), preVote, granted));
+    }
+
+    @Override
+    public void onVoteResponse(VoteResponse response) {
+        promises.note(response.from(), response.term(), Position.ZERO);
+        if (core.role() instanceof Candidate candidate && candidate.isPreVote() == response.preVote()) {
+            candidate.voted(response.from(), response.granted());
+            core.count(candidate);
+        }
+    }
+
+    @Override
+    public void onAbstention(Abstention abstention) {
+        if (core.role() instanceof Candidate candidate && candidate.isPreVote() == abstention.preVote()) {
+            candidate.abstained(abstention.from());
+            core.count(candidate);
+        }
+    }
+
+    @Override
+    public void onAppendRequest(AppendRequest request) {
+        Follower follower = followed(request.from());
+        boolean newRound = follower.joins(request.round());
+        if (!log.matches(request.previous())) {
+            core.send(new AppendRejection(
+                    self,
+                    request.from(),
+                    core.term(),
+                    request.previous().index(),
+                    log.lastWithin(request.previous()),
+                    mayBeCounted() ? request.round() : ReadRounds.NONE));
+            return;
+        }
+        log.merge(request.entries());
+        long lastIndex = request.lastIndex();
+        follower.verified(lastIndex);
+        log.commit(request.committedInBoth());
+        boolean durable = log.isDurable(lastIndex);
+        if (durable || request.entries().isEmpty() || newRound) {
+            core.send(response(request, Math.min(lastIndex, log.durableIndex())));
+        }
+        if (!durable && !request.entries().isEmpty()) {
+            core.sendWhenDurable(response(request, lastIndex));
+        }
+    }
+
+    private Message response(AppendRequest request, long matchIndex) {
+        return response(request.from(), request.previous().index(), matchIndex, request.round());
+    }
+
+    private Message response(long leader, long requestedIndex, long matchIndex, long round) {
+        AppendResponse response =
+                new AppendResponse(self, leader, core.term(), requestedIndex, matchIndex, round, core.wantsCommits());
+        return mayBeCounted() ? response : new RecoveryRequest(core.recoveryNonce(), response);
+    }
+
+    /** The role after a message that only the term's leader sends. */
+    private Follower followed(long leader) {
+        if (core.role() instanceof Leader) {
+            throw new AssertionError("members " + self + " and " + leader + " both lead in term " + core.term());
+        }
+        if (core.role() instanceof Follower follower && follower.leader() == leader) {
+            follower.heard(core.nowNanos());
+            return follower;
+        }
+        check(core.role().leader() == Ballot.NOBODY, "term %d has a second leader", core.term());
+        return core.follow(core.term(), leader);
+    }
+
+    @Override
+    public void onAppendResponse(AppendResponse response) {
+        if (core.role() instanceof Leader leader) {
+            leader.onAppendResponse(response);
+        }
+    }
+
+    @Override
+    public void onAppendRejection(AppendRejection rejection) {
+        if (core.role() instanceof Leader leader) {
+            leader.onAppendRejection(rejection);
+        }
+    }
+
+    @Override
+    public void onSnapshotReceived(SnapshotReceived received) {
+        Follower follower = followed(received.from());
+        Snapshot snapshot = received.snapshot();
+        long lastIndex = snapshot.last().index();
+        if (!log.has(snapshot.last())) {
+            core.restore(snapshot);
+        }
+        log.commit(lastIndex);
+        follower.verified(lastIndex);
+        core.sendWhenDurable(response(received.from(), lastIndex, lastIndex, ReadRounds.NONE));
+    }
+
+    @Override
+    public void onReadRequest(ReadRequest request) {
+        if (core.role() instanceof Leader leader) {
+            leader.addReads(request.from(), request.ticket());
+        }
+    }
+
+    @Override
+    public void onReadResponse(ReadResponse response) {
+        if (core.role() instanceof Follower follower) {
+            check(
+                    follower.verifiedIndex() <= log.lastIndex(),
+                    "the log was equal to the leader's up to %d, and now ends at %d",
+                    follower.verifiedIndex(),
+                    log.lastIndex());
+            // Spares the wait for a message that says what is committed.
+            log.commit(Math.min(response.index(), follower.verifiedIndex()));
+        }
+        core.answerReads(response.ticket(), response.index(), 0);
+    }
+
+    @Override
+    public void onCandidacyRequest(CandidacyRequest request) {
+        if (core.role().leader() == request.from()
+                && core.mayCampaign()
+                && log.configuration().isVoter(self)) {
+            core.stand(Purpose.TRANSFER);
+        }
+    }
+
+    @Override
+    public void onReminder(Reminder reminder) {
+        if (reminder.member() != self) {
+            promises.note(reminder.member(), reminder.seenTerm(), reminder.acknowledged());
+        } else if (core.isRefutedBy(reminder)) {
+            core.beginRecovery();
+            core.follow(Math.max(core.term(), reminder.seenTerm()), Ballot.NOBODY);
+        }
+    }
+
+    @Override
+    public void onRecoveryRequest(RecoveryRequest request) {
+        if (core.role() instanceof Leader leader) {
+            leader.onRecoveryRequest(request);
+        }
+    }
+
+    @Override
+    public void onRecoveryResponse(RecoveryResponse response) {
+        if (core.ballot().isRecovering() && response.nonce() == core.recoveryNonce()) {
+            core.setDoubt(response.last());
+        }
+    }
+}
