@@ -22,7 +22,8 @@ public final class FoundDamage {
 
     public synchronized void report(String problem) {
         count++;
-        LOG.warn("file-damaged problem={} remedy=\"the node heals it from memory; check the disk\"", Quoted.of(problem));
+        LOG.warn(
+                "file-damaged problem={} remedy=\"the node heals it from memory; check the disk\"", Quoted.of(problem));
     }
 
     public synchronized long count() {

@@ -51,7 +51,7 @@ final class DirectoryDisk implements LogDisk {
 
     @Override
     public void delete(String name) throws IOException {
-        Files.delete(directory.resolve(name));
+        Files.deleteIfExists(directory.resolve(name));
     }
 
     @Override

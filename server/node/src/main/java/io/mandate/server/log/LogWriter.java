@@ -101,6 +101,9 @@ final class LogWriter {
 
     /** Returns when the batch is on the disk and in the indexes. */
     void write(LogBatch batch) throws IOException {
+        if (active.segment().abandoned) {
+            roll();
+        }
         for (LogBatch.Item item : batch.items()) {
             put(item.type(), item.group(), item.index(), item.payload());
         }
@@ -212,7 +215,7 @@ final class LogWriter {
     }
 
     private void copyFromOldest() throws IOException {
-        if (segments.count() <= options.segmentsMax() || !segments.isMostlyDead()) {
+        if (segments.count() <= options.segmentsMax() || !segments.isMostlyDead() || segments.oldest().abandoned) {
             return;
         }
         Segment oldest = segments.oldest();
@@ -226,7 +229,13 @@ final class LogWriter {
                         force();
                         return;
                     }
-                    byte[] entry = format.read(disk, oldest, location, copyGroup, copyIndex);
+                    byte[] entry;
+                    try {
+                        entry = format.read(disk, oldest, location, copyGroup, copyIndex);
+                    } catch (DamagedLogException damaged) {
+                        force();
+                        return; // a LogCheck finds the same damage, and has the segment replaced
+                    }
                     put(RecordType.COPY, copyGroup, copyIndex, new LogBatch.Payload(entry));
                     copied += Location.bytes(location);
                 }

@@ -20,6 +20,9 @@ final class Segment {
     /** The bytes of entries that may still be read. */
     long liveBytes;
 
+    /** Whether the segment may be damaged, so that nothing more is written to it or copied from it. Needs no lock. */
+    volatile boolean abandoned;
+
     /** The size of each slot for a {@link Witness}; 0 if there are none. Only the writer uses it. */
     int slotBytes;
 

@@ -238,6 +238,48 @@ public final class SegmentLog implements AutoCloseable {
         }
     }
 
+    /** Begins a check of all files. */
+    public LogCheck check() {
+        return new LogCheck(disk, this::extentFrom);
+    }
+
+    private Optional<LogCheck.Extent> extentFrom(long sequence) {
+        lock.lock();
+        try {
+            // A write that rolls the log adds the next segment before it seals the last one.
+            long firstUnsealed = segments.oldest().sequence + segments.count() - (writing || failure != null ? 2 : 1);
+            return segments.all().stream()
+                    .filter(segment -> segment.sequence >= sequence && !segment.abandoned && segment.bytes > 0)
+                    .findFirst()
+                    .map(next -> new LogCheck.Extent(next.sequence, next.bytes, next.sequence < firstUnsealed));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Makes the next write begin a new segment, because a present one is damaged. Those are deleted, as ever, when the
+     * groups have dropped their entries.
+     */
+    public void abandonSegments() {
+        lock.lock();
+        try {
+            segments.all().forEach(segment -> segment.abandoned = true);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether an abandoned segment has not been deleted yet. */
+    public boolean hasAbandonedSegments() {
+        lock.lock();
+        try {
+            return segments.oldest().abandoned;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** The size of the log's files, in bytes. */
     public long bytes() {
         lock.lock();

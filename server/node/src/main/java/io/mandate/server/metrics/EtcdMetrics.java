@@ -93,6 +93,13 @@ public final class EtcdMetrics {
                 Labels.NONE,
                 host.transportMeters()::failedHeartbeats);
         metrics.counter(
+                "mandate_damaged_files_total",
+                "Times that this node found damage in its files while it ran.",
+                Labels.NONE,
+                host::damageFound);
+        metrics.counter(
+                "mandate_scrub_passes_total", "Times that this node checked all its files.", Labels.NONE, host::scrubPasses);
+        metrics.counter(
                 "mandate_stalls_total",
                 "Times that the disk or a thread of this node was found to make no progress.",
                 Labels.NONE,

@@ -81,7 +81,9 @@ public final class KvService extends KVGrpc.KVImplBase {
         CompletableFuture<Outcome> result = toFailedFuture(() -> {
             TxnOperation.Range range = translation.range(request);
             return read(
-                    request.getSerializable(), range, bound -> replica.keyspace().range(range, bound));
+                    request.getSerializable(),
+                    range,
+                    bound -> replica.keyspace().range(range, bound));
         });
         UnaryResponses.send(result, responses, outcome -> {
             Outcome.Ranged ranged = UnaryResponses.expect(outcome, Outcome.Ranged.class);
@@ -197,7 +199,8 @@ public final class KvService extends KVGrpc.KVImplBase {
         Keyspace keyspace = replica.keyspace();
         boolean loading = keyspace.isReleased(); // the barrier waits for the snapshot
         Executor executor = !loading && keyspace.isSmall(operation) ? Runnable::run : largeReads;
-        CompletableFuture<Void> ready = serializable && !loading ? CompletableFuture.completedFuture(null) : replica.readBarrier();
+        CompletableFuture<Void> ready =
+                serializable && !loading ? CompletableFuture.completedFuture(null) : replica.readBarrier();
         LongFunction<Outcome> checkedRead = bound -> {
             if (caller.hasLeft()) {
                 throw new ReplicationException(ReplicationException.Kind.TIMED_OUT, "the caller has left");

@@ -90,8 +90,8 @@ final class Applier {
     }
 
     /**
-     * Replaces the keyspace by a leader's snapshot, after which the log on the disk begins now. The old content is given
-     * up first, and nothing is applied until the new one is loaded.
+     * Replaces the keyspace by a leader's snapshot, after which the log on the disk begins now. The old content is
+     * given up first, and nothing is applied until the new one is loaded.
      */
     void install(Snapshot snapshot) {
         queue.restored(snapshot.last().index());
@@ -154,7 +154,10 @@ final class Applier {
 
     /** Saves a snapshot if that heals a file, unless one of the leader is about to replace log and keyspace. */
     void healFiles(RaftCore core) {
-        if (snapshots.isHealingDue(core, appliedIndex) && core.durableIndex() >= appliedIndex && !snapshots.isLoading()) {
+        if (snapshots.isHealingDue()
+                && appliedIndex > 0
+                && core.durableIndex() >= appliedIndex
+                && !snapshots.isLoading()) {
             save(core);
         }
     }
@@ -186,7 +189,8 @@ final class Applier {
 
     /** Returns the number of the batch's requests. */
     private int applyRequests(Position position, RequestBatch batch) {
-        AnswerRules rules = batch.rules(queue.isAwaited(position) ? queue.limits().writeBytesMax() : 0);
+        AnswerRules rules =
+                batch.rules(queue.isAwaited(position) ? queue.limits().writeBytesMax() : 0);
         List<Request> requests = batch.requests(context.versions());
         List<Outcome> outcomes = machine.apply(position.index(), position.term(), requests, rules);
         List<Proposal> own = queue.applied(position);

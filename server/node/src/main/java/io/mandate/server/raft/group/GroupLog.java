@@ -165,7 +165,7 @@ final class GroupLog {
         }
         if (!snapshots.isHealing()) {
             snapshots.damage().report(damaged);
-            snapshots.dropLogThrough(appliedIndex);
+            snapshots.dropLog();
         }
         LoopTasks loop = context.loop();
         loop.schedule(() -> loop.execute(() -> core.read(read, List.of())), HEALING_NANOS);

@@ -87,7 +87,10 @@ final class KeyspaceMachine {
         return meters;
     }
 
-    /** Applies the requests of an entry, and returns their outcomes if they are awaited. Listeners may be told meanwhile. */
+    /**
+     * Applies the requests of an entry, and returns their outcomes if they are awaited. Listeners may be told
+     * meanwhile.
+     */
     List<Outcome> apply(long index, long entryTerm, List<Request> requests, AnswerRules rules) {
         if (entryTerm != term) {
             publish();
@@ -126,7 +129,10 @@ final class KeyspaceMachine {
     /** Listeners get the events without the key-values of the answer, which their queues would not count. */
     private void addUnpublished(Request request, Applied result) {
         boolean isSmall = AnswerSize.isAlwaysZero(request.command()) || result.outcome() instanceof Outcome.Refused;
-        applied.add(isSmall ? result : result.withOutcome(new Outcome.Done(result.outcome().revision())));
+        applied.add(
+                isSmall
+                        ? result
+                        : result.withOutcome(new Outcome.Done(result.outcome().revision())));
         unpublishedEvents += result.events().size();
         if (unpublishedEvents >= Applied.EVENTS_MAX) {
             publish();

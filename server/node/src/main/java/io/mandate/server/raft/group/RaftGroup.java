@@ -81,7 +81,8 @@ public final class RaftGroup {
         this.proposer = new Proposer(context, queue, machine, leader, leaderCalls);
         this.reads = new ReadBarriers(settings.requestTimeoutMillis(), loop::nanoTime);
         this.configurations = new ConfigurationQueue(loop::wake);
-        this.snapshots = new GroupSnapshots(number, context.options(), context.network(), loop, context.background(), context.memory());
+        this.snapshots = new GroupSnapshots(
+                number, context.options(), context.network(), loop, context.background(), context.memory());
         this.log = new GroupLog(context, snapshots);
         this.applier = new Applier(context, machine, log, snapshots, queue, announcer);
         this.replica =
@@ -115,11 +116,6 @@ public final class RaftGroup {
 
     public GroupSnapshots snapshots() {
         return snapshots;
-    }
-
-    /** Has all entries that are in the log now replaced by a snapshot, because their file is damaged. */
-    public void dropLog() {
-        snapshots.dropLogThrough(core.get().last().index());
     }
 
     /** Registers what other nodes ask this group. */

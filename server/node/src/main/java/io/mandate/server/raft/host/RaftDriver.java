@@ -72,6 +72,7 @@ public final class RaftDriver {
     private final GroupReconciler reconciler;
     private final ChangeCoordinator changes;
     private final LeaderPlacement placement;
+    private final Scrub scrub;
 
     // Only the loop uses what follows.
 
@@ -114,6 +115,7 @@ public final class RaftDriver {
         this.reconciler = new GroupReconciler(options, network, tasks, groups, directory);
         this.changes = new ChangeCoordinator(options, network, tasks, groups, probe, reconciler);
         this.placement = new LeaderPlacement(self, network, tasks, groups, probe);
+        this.scrub = new Scrub(tasks, background, groups);
         PeerFrames outgoing = new PeerFrames(network, loop);
         this.frames = outgoing;
         long sampleNanosMax =
@@ -166,6 +168,10 @@ public final class RaftDriver {
         return directory;
     }
 
+    Scrub scrub() {
+        return scrub;
+    }
+
     RaftGroup group(int number) {
         return groups.get(number);
     }
@@ -202,6 +208,7 @@ public final class RaftDriver {
         detector.handleCalls();
         changes.handleCalls();
         reconciler.handleCalls();
+        scrub.start(opened);
         tasks.execute(() -> {
             log = opened;
             reconciler.tick();
@@ -389,6 +396,7 @@ public final class RaftDriver {
     }
 
     private void stopGroups() {
+        scrub.stop();
         groups.forEach(RaftGroup::stop);
     }
 }

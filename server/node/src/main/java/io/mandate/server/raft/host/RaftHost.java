@@ -37,6 +37,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -177,6 +178,21 @@ public final class RaftHost implements AutoCloseable {
         driver.watch(thread, StallDetector.Duty.CLIENTS, watched);
     }
 
+    /** How often this node has found damage in its files while it ran. */
+    public long damageFound() {
+        return driver.scrub().damageFound();
+    }
+
+    /** How often this node has checked all its files. */
+    public long scrubPasses() {
+        return driver.scrub().passes();
+    }
+
+    /** Checks all files of the started node at once. */
+    synchronized CompletableFuture<Void> scrubNow() {
+        return driver.scrub().checkNow(Objects.requireNonNull(log));
+    }
+
     /** The threads of the node that make no progress. */
     public Stalls stalls() {
         return driver.stalls();
@@ -285,6 +301,7 @@ public final class RaftHost implements AutoCloseable {
         log = opened;
         identity.initialize();
         Configuration initial = identity.isBootstrapped() ? Members.initialConfiguration(options) : Configuration.EMPTY;
+        driver.scrub().include(identity.files());
         driver.start(opened, initial);
         watchdog.start();
         founders.start(replicas(), transport);

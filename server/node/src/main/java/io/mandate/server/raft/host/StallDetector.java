@@ -119,7 +119,10 @@ final class StallDetector {
 
     /** Answers other members. */
     void handleCalls() {
-        Slowness.answer(network, this::ownSlowness, () -> groups.stream().anyMatch(group -> group.snapshots().isLoading()));
+        Slowness.answer(
+                network,
+                this::ownSlowness,
+                () -> groups.stream().anyMatch(group -> group.snapshots().isLoading()));
     }
 
     private long ownSlowness() {

@@ -144,7 +144,8 @@ public final class StoppedNode implements AutoCloseable {
         for (boolean more = true; more; ) {
             more = keyspace.trim(Integer.MAX_VALUE);
         }
-        MemoryBudget.ofThisJvm().requireRoomFor(keyspace.sizeBytes(), options.settings().groups());
+        MemoryBudget.ofThisJvm()
+                .requireRoomFor(keyspace.sizeBytes(), options.settings().groups());
     }
 
     /**

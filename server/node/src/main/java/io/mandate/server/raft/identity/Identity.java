@@ -222,7 +222,8 @@ public final class Identity implements AutoCloseable {
         if (Files.exists(directory.resolve(KnownDisks.FILE))
                 || hasFiles(directory.resolve("log"))
                 || hasFiles(directory.resolve("snapshots"))) {
-            throw new DamagedFileException(directory.resolve(IdentityFile.FILE) + " is missing, but the directory has data");
+            throw new DamagedFileException(
+                    directory.resolve(IdentityFile.FILE) + " is missing, but the directory has data");
         }
     }
 
@@ -238,20 +239,27 @@ public final class Identity implements AutoCloseable {
     }
 
     private void store() {
-        identityFile.write(
-                Map.of(
-                        "format", DirectoryFormat.PRESENT,
-                        IdentityFile.NODE, options.node(),
-                        IdentityFile.CLUSTER, Long.toHexString(options.clusterId()),
-                        IdentityFile.MEMBER, Long.toHexString(options.memberId()),
-                        "members",
-                                Members.initial(options).peerUrls().entrySet().stream()
-                                        .map(member -> Long.toHexString(member.getKey()) + "@" + member.getValue())
-                                        .collect(Collectors.joining(" ")),
-                        "groups", Integer.toString(options.settings().groups()),
-                        "incarnation", incarnation.toString(),
-                        "bootstrapped", Boolean.toString(bootstrapped),
-                        FORCED, Boolean.toString(Files.exists(options.dataDirectory().resolve(FORCED)))));
+        identityFile.write(Map.of(
+                "format",
+                DirectoryFormat.PRESENT,
+                IdentityFile.NODE,
+                options.node(),
+                IdentityFile.CLUSTER,
+                Long.toHexString(options.clusterId()),
+                IdentityFile.MEMBER,
+                Long.toHexString(options.memberId()),
+                "members",
+                Members.initial(options).peerUrls().entrySet().stream()
+                        .map(member -> Long.toHexString(member.getKey()) + "@" + member.getValue())
+                        .collect(Collectors.joining(" ")),
+                "groups",
+                Integer.toString(options.settings().groups()),
+                "incarnation",
+                incarnation.toString(),
+                "bootstrapped",
+                Boolean.toString(bootstrapped),
+                FORCED,
+                Boolean.toString(Files.exists(options.dataDirectory().resolve(FORCED)))));
     }
 
     /**

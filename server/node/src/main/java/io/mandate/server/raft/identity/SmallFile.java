@@ -1,6 +1,7 @@
 package io.mandate.server.raft.identity;
 
 import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.FoundDamage;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,15 +72,15 @@ public final class SmallFile {
         write(values);
     }
 
-    /** Writes the file anew if it is no longer what was last read or written, and returns what was wrong with it. */
-    public synchronized Optional<String> heal() {
+    /** Writes the file anew if it is no longer what was last read or written, and reports that. */
+    public synchronized void heal(FoundDamage damage) {
         Map<String, String> values = known;
-        if (values == null) {
-            return Optional.empty();
+        if (values != null) {
+            differenceFrom(values).ifPresent(problem -> {
+                damage.report(problem);
+                write(values);
+            });
         }
-        Optional<String> problem = differenceFrom(values);
-        problem.ifPresent(found -> write(values));
-        return problem;
     }
 
     private Optional<String> differenceFrom(Map<String, String> values) {

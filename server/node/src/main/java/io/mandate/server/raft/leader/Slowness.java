@@ -36,7 +36,8 @@ public final class Slowness {
                         ByteBuffer.allocate(Long.BYTES).putLong(nanos).array());
             }
             return nanos == STALLED || loading.getAsBoolean()
-                    ? CompletableFuture.failedFuture(new TransportException("the member is stalled, or loads a snapshot"))
+                    ? CompletableFuture.failedFuture(
+                            new TransportException("the member is stalled, or loads a snapshot"))
                     : CompletableFuture.completedFuture(new byte[0]);
         });
     }

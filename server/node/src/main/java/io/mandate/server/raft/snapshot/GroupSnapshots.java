@@ -58,8 +58,6 @@ public final class GroupSnapshots {
 
     private static final long ENTRIES_MIN = 10 * TRAILING_ENTRIES;
 
-    private static final long NO_ENTRY = -1;
-
     private final int group;
     private final long self;
     private final PeerNetwork network;
@@ -82,8 +80,8 @@ public final class GroupSnapshots {
     /** Whether a snapshot is due because the one on the disk is damaged, or the log is. */
     private boolean healingDue;
 
-    /** The last entry that must leave the log, as it is in a damaged file. */
-    private long damagedThrough = NO_ENTRY;
+    /** Whether all entries in that snapshot must leave the log. */
+    private boolean dropDue;
 
     /** From the request for a healing snapshot until that has been saved, or has failed. */
     private volatile boolean healing;
@@ -166,12 +164,9 @@ public final class GroupSnapshots {
         saving = true;
         interval.restart();
         long index = snapshot.last().index();
-        boolean heals = healingDue && index >= Math.min(damagedThrough, core.last().index());
-        long mustDrop = heals ? Math.min(damagedThrough, index) : NO_ENTRY;
-        if (heals) {
-            healingDue = false;
-            damagedThrough = NO_ENTRY;
-        }
+        boolean dropsLog = dropDue;
+        healingDue = false;
+        dropDue = false;
         background.execute(() -> {
             try {
                 StoredSnapshot stored = files.write(content, snapshot);
@@ -179,7 +174,7 @@ public final class GroupSnapshots {
                 files.deleteDamagedAfter(stored);
                 loop.execute(() -> {
                     interval.saved(stored.bytes());
-                    compact(core, index, mustDrop);
+                    compact(core, index, dropsLog);
                 });
             } catch (RuntimeException failed) {
                 // The log keeps everything, and the next snapshot may succeed.
@@ -193,7 +188,7 @@ public final class GroupSnapshots {
         });
     }
 
-    private void compact(RaftCore core, long snapshotIndex, long mustDrop) {
+    private void compact(RaftCore core, long snapshotIndex, boolean dropsLog) {
         saved.add(snapshotIndex);
         if (saved.size() > CATCHING_UP_SNAPSHOTS_MAX) {
             saved.remove();
@@ -201,8 +196,8 @@ public final class GroupSnapshots {
         long trailing = Math.min(TRAILING_ENTRIES, snapshotCount);
         long lastDropped = Math.min(snapshotIndex - trailing, Math.max(slowestMatchIndex(core), saved.element()));
         lastDropped = Math.max(lastDropped, snapshotIndex - entriesMax);
-        if (mustDrop > 0) {
-            lastDropped = Math.max(lastDropped, mustDrop);
+        if (dropsLog) {
+            lastDropped = snapshotIndex;
             // The log is shortened with the core's next Ready. A lone idle member has none, but for a read.
             core.requestRead();
         }
@@ -252,9 +247,9 @@ public final class GroupSnapshots {
         }
     }
 
-    /** Has a snapshot saved as soon as this entry is applied, and then the log begin after the entry. */
-    public void dropLogThrough(long index) {
-        damagedThrough = Math.max(damagedThrough, index);
+    /** Has a snapshot saved, and then the log begin after it, because a file of the log is damaged. */
+    public void dropLog() {
+        dropDue = true;
         heal();
     }
 
@@ -268,12 +263,9 @@ public final class GroupSnapshots {
         return healing;
     }
 
-    /** Whether a snapshot of what is applied must be saved now, for {@link #dropLogThrough} or a damaged snapshot. */
-    public boolean isHealingDue(RaftCore core, long appliedIndex) {
-        return healingDue
-                && !saving
-                && appliedIndex > 0
-                && appliedIndex >= Math.min(damagedThrough, core.last().index());
+    /** Whether a healing snapshot must be saved now. */
+    public boolean isHealingDue() {
+        return healingDue && !saving;
     }
 
     // Sending.
@@ -287,21 +279,17 @@ public final class GroupSnapshots {
         }
         sending++;
         sender.send(member, request.term()).whenComplete((sent, failure) -> {
-            logSent(member, failure);
             loop.execute(() -> {
                 sending--;
-                if (failure != null) {
-                    healIfUnreadable(ReplicationException.causeOf(failure));
+                Throwable cause = failure == null ? null : ReplicationException.causeOf(failure);
+                if (cause instanceof DamagedFileException || cause instanceof UncheckedIOException) {
+                    snapshotDamaged((RuntimeException) cause);
+                } else {
+                    logSent(member, cause);
                 }
                 core.snapshotSent(member);
             });
         });
-    }
-
-    private void healIfUnreadable(Throwable cause) {
-        if (cause instanceof DamagedFileException || cause instanceof UncheckedIOException) {
-            snapshotDamaged((RuntimeException) cause);
-        }
     }
 
     /** An absent member is tried again with each heartbeat, and that is not worth a line. */
@@ -310,8 +298,7 @@ public final class GroupSnapshots {
         if (failure == null) {
             LOG.info("snapshot-sent group={} member={}", group, hex);
         } else if (network.isConnected(member)) {
-            String cause = ReplicationException.causeOf(failure).toString();
-            LOG.warn("snapshot-not-sent group={} member={} cause=\"{}\"", group, hex, cause);
+            LOG.warn("snapshot-not-sent group={} member={} cause=\"{}\"", group, hex, failure.toString());
         }
     }
 

@@ -67,7 +67,10 @@ public final class SnapshotFiles {
 
     /** @param node with the id of the cluster that its data directory belongs to */
     public static SnapshotFiles of(ReplicaOptions node, int group) {
-        return new SnapshotFiles(node.dataDirectory(), new SnapshotOwner(node.clusterId(), group), node.settings().groups());
+        return new SnapshotFiles(
+                node.dataDirectory(),
+                new SnapshotOwner(node.clusterId(), group),
+                node.settings().groups());
     }
 
     Path dataDirectory() {
@@ -172,8 +175,7 @@ public final class SnapshotFiles {
         SnapshotReader reader = SnapshotReader.open(file, owner);
         if (!hasItsName(reader.stored())) {
             reader.close();
-            throw SnapshotReader.damaged(
-                    file, "it ends with entry " + reader.stored().snapshot().last() + ", against its name");
+            throw SnapshotReader.damaged(file, "it does not begin as the snapshot of entry " + indexOf(file) + " must");
         }
         return reader;
     }

@@ -1,6 +1,5 @@
 package io.mandate.server.raft.snapshot;
 
-
 /**
  * When the next snapshot of a group is due: after a number of commands or of bytes, and not before the log has grown by
  * half of the latest snapshot. Otherwise a node with much data would write all of it again and again, and clients would

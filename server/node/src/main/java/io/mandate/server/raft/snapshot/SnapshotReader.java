@@ -27,8 +27,7 @@ import java.util.zip.CRC32C;
  * {@link DamagedLogException} for damage. Used by one thread at a time.
  */
 public final class SnapshotReader implements AutoCloseable {
-    static final int HEADER_BYTES_MAX =
-            2 * Long.BYTES + 2 + Long.BYTES * Configuration.MEMBERS_MAX + Members.BYTES_MAX;
+    static final int HEADER_BYTES_MAX = 2 * Long.BYTES + 2 + Long.BYTES * Configuration.MEMBERS_MAX + Members.BYTES_MAX;
 
     private static final int CHUNK_BYTES = 256 << 10;
 

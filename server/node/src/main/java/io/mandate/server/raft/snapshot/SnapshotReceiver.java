@@ -72,7 +72,11 @@ final class SnapshotReceiver {
         if (offset == 0 && part.remaining() <= size) {
             transfer = null;
             return new Transfer(
-                    sender, term, size, files.begin(Origin.RECEIVED), files.owner().checksum());
+                    sender,
+                    term,
+                    size,
+                    files.begin(Origin.RECEIVED),
+                    files.owner().checksum());
         }
         if (present == null
                 || present.sender() != sender

@@ -68,8 +68,8 @@ public final class StartingSnapshot {
 
     /**
      * A node applies only what is on its disk, so its log reaches every snapshot that it has saved itself. If not, the
-     * log has lost its end, and perhaps acknowledged entries after the snapshot. A log that knows of its loss has bounded
-     * it by a doubt, and needs no repair.
+     * log has lost its end, and perhaps acknowledged entries after the snapshot. A log that knows of its loss has
+     * bounded it by a doubt, and needs no repair.
      */
     void requireLogReaches(StoredSnapshot stored) {
         boolean knowsOfLoss = EntryCodec.readBallot(log.note(group)).hasDoubt();

@@ -98,7 +98,8 @@ class CatchUpTest {
             for (long member : List.of(1L, 2L)) {
                 assertThat(readWhileLeadersMove(cluster.get(member), "key")).isEqualTo("rots on the disk");
                 Path segment = directory.resolve("member-" + member).resolve("log/0000000000000001.log");
-                try (SeekableByteChannel file = Files.newByteChannel(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                try (SeekableByteChannel file =
+                        Files.newByteChannel(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
                     ByteBuffer start = ByteBuffer.allocate(16 << 10);
                     file.read(start);
                     int at = new String(start.array(), StandardCharsets.ISO_8859_1).indexOf("rots");
@@ -119,7 +120,8 @@ class CatchUpTest {
         KeyspaceSnapshot captured = get(cluster.get(3).snapshot());
         cluster.start(1, false);
         cluster.start(2, false);
-        eventually("the keyspace to be released", () -> cluster.get(3).keyspace().isReleased());
+        eventually(
+                "the keyspace to be released", () -> cluster.get(3).keyspace().isReleased());
         return captured;
     }
 
@@ -171,7 +173,8 @@ class CatchUpTest {
             Files.write(file, TestSnapshots.bodyOf(file));
             cluster.start(1, false);
             assertThat(readWhileLeadersMove(cluster.get(1), "key")).isEqualTo("v" + WRITES);
-            eventually("the healing", () -> !cluster.host(1).group(0).snapshots().isHealing());
+            eventually(
+                    "the healing", () -> !cluster.host(1).group(0).snapshots().isHealing());
             assertThat(snapshotOf(cluster, 1).origin()).isEqualTo(StoredSnapshot.Origin.SAVED);
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.server.InitialCluster;
 import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.FoundDamage;
 import io.mandate.server.raft.ReplicaOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -30,7 +31,8 @@ class SmallFilesTest {
     }
 
     private static void createLog(ReplicaOptions node) throws IOException {
-        Files.createFile(Files.createDirectory(node.dataDirectory().resolve("log")).resolve("segment"));
+        Files.createFile(
+                Files.createDirectory(node.dataDirectory().resolve("log")).resolve("segment"));
     }
 
     private ReplicaOptions initialized(String directory) throws IOException {
@@ -126,14 +128,17 @@ class SmallFilesTest {
         file.write(Map.of());
         byte[] older = Files.readAllBytes(path);
         file.write(Map.of("2", "disk"));
-        assertThat(file.heal()).isEmpty();
+        FoundDamage found = new FoundDamage();
+        file.heal(found);
+        assertThat(found.count()).isZero();
         for (byte[] wrong : List.of(older, new byte[0])) {
             Files.write(path, wrong);
-            assertThat(file.heal()).isPresent();
+            file.heal(found);
             assertThat(file.read()).isEqualTo(Map.of("2", "disk"));
         }
         Files.delete(path);
-        assertThat(file.heal()).isPresent();
-        assertThat(file.heal()).isEmpty();
+        file.heal(found);
+        file.heal(found);
+        assertThat(found.count()).isEqualTo(3);
     }
 }

@@ -89,7 +89,8 @@ class SnapshotTransferTest {
             Files.delete(arrived.file());
         }
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
-        parts.forEach(part -> joined.write(part, SnapshotSender.HEADER_BYTES, part.length - SnapshotSender.HEADER_BYTES));
+        parts.forEach(
+                part -> joined.write(part, SnapshotSender.HEADER_BYTES, part.length - SnapshotSender.HEADER_BYTES));
         assertThat(joined.toByteArray()).isEqualTo(bodyOf(sent.file()));
     }
 

@@ -69,7 +69,8 @@ class StartingSnapshotTest {
         StoredSnapshot stored = write(9, 10);
         byte[] body = bodyOf(stored.file());
         Files.write(stored.file(), body);
-        assertThat(started()).isEqualTo(new StoredSnapshot(stored.file(), body.length, stored.snapshot(), Origin.FORMAT_5));
+        assertThat(started())
+                .isEqualTo(new StoredSnapshot(stored.file(), body.length, stored.snapshot(), Origin.FORMAT_5));
         for (int at = 0; at < body.length; at++) {
             Files.write(stored.file(), flipped(body, at, at < 2 * Long.BYTES ? 0 : 2));
             try {

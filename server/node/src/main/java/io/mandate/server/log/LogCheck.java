@@ -1,0 +1,93 @@
+package io.mandate.server.log;
+
+import io.mandate.server.files.DiskFault;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.LongFunction;
+
+/**
+ * Reads all durable records of a log once, piece by piece, while the log is in use. Dead records count too, because
+ * {@link Recovery} replays them. Witnesses do not, because they are overwritten. It opens the files by their names, so
+ * it also notices one that was deleted or replaced. Used by one thread at a time.
+ */
+public final class LogCheck {
+    /**
+     * What a segment must contain.
+     *
+     * @param end the offset up to which it has durable records
+     * @param sealed whether its seal is durable, which may begin at {@code end}
+     */
+    record Extent(long sequence, long end, boolean sealed) {}
+
+    private final LogDisk disk;
+    private final LongFunction<Optional<Extent>> firstFrom;
+    private long sequence;
+    private int offset;
+    private boolean done;
+
+    /** @param firstFrom the first segment with this sequence number or a later one that has not been abandoned */
+    LogCheck(LogDisk disk, LongFunction<Optional<Extent>> firstFrom) {
+        this.disk = disk;
+        this.firstFrom = firstFrom;
+    }
+
+    public boolean isDone() {
+        return done;
+    }
+
+    /**
+     * Checks the next records, and returns their size: {@code bytesMax} and one record at most.
+     *
+     * @throws DamagedLogException if one is damaged
+     * @throws UncheckedIOException if a file is missing or cannot be read
+     */
+    public long check(long bytesMax) {
+        Optional<Extent> next = firstFrom.apply(sequence);
+        if (next.isEmpty()) {
+            done = true;
+            return 0;
+        }
+        Extent extent = next.get();
+        if (extent.sequence() != sequence) {
+            sequence = extent.sequence();
+            offset = 0;
+        }
+        try (LogFile file = disk.open(Segment.name(sequence))) {
+            return check(extent, new SegmentReader(file, sequence, new LogRecord(disk.checksum())), bytesMax);
+        } catch (IOException failed) {
+            if (firstFrom.apply(extent.sequence()).filter(now -> now.sequence() == extent.sequence()).isEmpty()) {
+                return 0; // the log has deleted it meanwhile
+            }
+            throw new UncheckedIOException(
+                    "cannot read " + disk + "/" + Segment.name(extent.sequence()) + ": " + DiskFault.reason(failed),
+                    failed);
+        }
+    }
+
+    private long check(Extent extent, SegmentReader reader, long bytesMax) throws IOException {
+        int start = offset;
+        boolean ended = false;
+        while (!ended && offset - start < bytesMax) {
+            LogRecord.Header header = reader.at(offset);
+            if (header == null) {
+                throw new DamagedLogException(disk, Segment.name(sequence), offset, "a record");
+            }
+            offset += header.bytes() + witnessBytesAfter(header, reader);
+            ended = extent.sealed() ? header.type() == RecordType.SEAL : offset >= extent.end();
+        }
+        long bytes = offset - start;
+        if (ended) {
+            sequence++;
+            offset = 0;
+        }
+        return bytes;
+    }
+
+    private static int witnessBytesAfter(LogRecord.Header header, SegmentReader reader) {
+        return header.type() == RecordType.SEGMENT && header.group() == Segment.VERSION
+                ? Witness.SLOTS * ByteBuffer.wrap(reader.payload(0, header)).getInt(Integer.BYTES)
+                : 0;
+    }
+}
