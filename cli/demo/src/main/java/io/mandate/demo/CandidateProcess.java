@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The process of a {@link LedgerKeeper}, and the lines that it has printed. Thread-safe. */
 public final class CandidateProcess implements Waiting.Participant, AutoCloseable {
-    private static final long OUTPUT_SECONDS_MAX = 20;
+    private static final long OUTPUT_SECONDS_MAX = 60;
     private static final int LAST_LINES = 10;
 
     private final String name;

@@ -196,6 +196,11 @@ public final class Keyspace {
         return state.lease(leaseId);
     }
 
+    /** The lease clock of the last {@link io.mandate.keyspace.api.LeaseCheckpoint}; 0 if there was none. */
+    public long leaseClockNanos() {
+        return state.leaseClockNanos();
+    }
+
     /** The number of leases. */
     public int leaseCount() {
         return state.leaseCount();

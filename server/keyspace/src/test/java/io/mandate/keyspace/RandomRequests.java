@@ -5,12 +5,14 @@ import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Compare;
 import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Random requests of every kind, valid and invalid, for few keys and leases, so that they conflict. */
 final class RandomRequests {
@@ -30,10 +32,17 @@ final class RandomRequests {
         return new Request(command, new Request.RequestId(leaseId(), Math.max(1, next)));
     }
 
+    private LeaseCheckpoint checkpoint(long clockNanos) {
+        List<LeaseCheckpoint.End> ends = IntStream.rangeClosed(1, 10)
+                .mapToObj(grant -> new LeaseCheckpoint.End(leaseId(), grant, clockNanos + grant))
+                .toList();
+        return new LeaseCheckpoint(1 + random.nextInt(2), clockNanos, List.of(leaseId()), ends);
+    }
+
     Command command(long revision) {
         return switch (random.nextInt(20)) {
             case 0, 1 -> new Command.LeaseGrant(1 + random.nextInt(6), 1 + random.nextInt(10_000));
-            case 2 -> new Command.LeaseRevoke(leaseId());
+            case 2 -> random.nextBoolean() ? new Command.LeaseRevoke(leaseId()) : checkpoint(revision);
             case 3 ->
                 new Command.LeaseExpire(
                         1 + random.nextInt(2),

@@ -7,6 +7,7 @@ import io.mandate.server.backup.RecoveryFinisher;
 import io.mandate.server.backup.Restore;
 import io.mandate.server.backup.RevisionWatch;
 import io.mandate.server.backup.ScheduledBackups;
+import io.mandate.server.comparison.Comparisons;
 import io.mandate.server.etcd.EtcdApi;
 import io.mandate.server.etcd.InProcessServer;
 import io.mandate.server.etcd.call.EtcdApiOptions;
@@ -68,6 +69,7 @@ public final class Node implements AutoCloseable {
 
     private final NodeOptions options;
     private final OpenParts parts;
+    private final List<RaftReplica> replicas;
     private final ScheduledExecutorService scheduler;
     private final RecoveryFinisher recoveries;
     private final InProcessServer inProcess;
@@ -89,7 +91,8 @@ public final class Node implements AutoCloseable {
         NodeTls tls = new NodeTls(options, parts, metrics);
         List<ClientPort.Address> addresses = tls.openForClients();
         RaftHost host = openHost(tls.openForPeers(), damage);
-        List<EtcdApi.Group> groups = groups(host.replicas());
+        this.replicas = host.replicas();
+        List<EtcdApi.Group> groups = groups(replicas);
         this.scheduler =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-housekeeping", true));
         parts.add(scheduler::shutdownNow);
@@ -116,6 +119,9 @@ public final class Node implements AutoCloseable {
         if (options.backups() != null) {
             ready.thenRun(parts.add(new ScheduledBackups(options.backups(), host.replicas(), metrics))::start);
         }
+        Comparisons comparisons = parts.add(new Comparisons(host.replicas(), host::abandonData));
+        comparisons.failure().thenAccept(failure::complete);
+        ready.thenRun(comparisons::start);
         host.start();
         ClientPort.Content content = new ClientPort.Content(
                 api.services(),
@@ -125,8 +131,8 @@ public final class Node implements AutoCloseable {
                 EtcdApiOptions.ETCD_VERSION,
                 version(),
                 options.corsOrigins(),
- refusals,
- api::answersWait);
+                refusals,
+                api::answersWait);
         parts.add(
                 Runtime.getRuntime().availableProcessors() <= SHARED_LOOP_PROCESSORS_MAX
                         ? ClientPort.start(addresses, content, host.loop())
@@ -154,7 +160,8 @@ public final class Node implements AutoCloseable {
                 Math.min(given.bytesQueuedMax(), memory.bytes(Share.LOG) / 2),
                 given.progressInterval());
         Allowance watchers = memory.allowance(Share.WATCHERS);
-        AnswerLimits answers = AnswerLimits.of(memory, replicas.size(), options.raft().requestBytesMax());
+        AnswerLimits answers =
+                AnswerLimits.of(memory, replicas.size(), options.raft().requestBytesMax());
         return replicas.stream()
                 .map(replica -> group(replica, limits.share(replicas.size()), answers, watchers))
                 .toList();
@@ -293,6 +300,10 @@ public final class Node implements AutoCloseable {
     /** Completes with the reason if the cluster has removed the node, which must then be closed. */
     public CompletableFuture<String> removal() {
         return removal;
+    }
+
+    List<RaftReplica> replicas() {
+        return replicas;
     }
 
     /** The services of the client port, for callers in this JVM. */

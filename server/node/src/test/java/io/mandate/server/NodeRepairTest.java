@@ -7,6 +7,9 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
+import io.mandate.etcdapi.AlarmMember;
+import io.mandate.etcdapi.AlarmRequest;
+import io.mandate.etcdapi.AlarmType;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.PutRequest;
@@ -14,6 +17,9 @@ import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
+import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.HistoryPage;
+import io.mandate.keyspace.api.KeyRange;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.identity.UntrustedDisk;
@@ -109,8 +115,10 @@ class NodeRepairTest {
     }
 
     private RangeResponse read(String name) {
-        return call(name, channel -> KVGrpc.newBlockingStub(channel)
-                .range(RangeRequest.newBuilder().setKey(KEY).build()));
+        return call(
+                name,
+                channel -> KVGrpc.newBlockingStub(channel)
+                        .range(RangeRequest.newBuilder().setKey(KEY).build()));
     }
 
     private void startClusterWithAKey() throws Exception {
@@ -120,8 +128,10 @@ class NodeRepairTest {
         for (Node node : running.values()) {
             node.ready().get(60, TimeUnit.SECONDS);
         }
-        call("n1", channel -> KVGrpc.newBlockingStub(channel)
-                .put(PutRequest.newBuilder().setKey(KEY).build()));
+        call(
+                "n1",
+                channel -> KVGrpc.newBlockingStub(channel)
+                        .put(PutRequest.newBuilder().setKey(KEY).build()));
     }
 
     private static void flip(Path file) throws IOException {
@@ -146,6 +156,48 @@ class NodeRepairTest {
         assertThat(data.resolve("damaged.1/log")).isNotEmptyDirectory();
     }
 
+    private List<AlarmMember> alarms(String name) {
+        return call(
+                name,
+                channel -> MaintenanceGrpc.newBlockingStub(channel)
+                        .alarm(AlarmRequest.getDefaultInstance())
+                        .getAlarmsList());
+    }
+
+    @Test
+    void aMemberWhoseMemoryDiffersStopsWhileTheOthersGoOnAndIsRepairedAtItsNextStart() throws Exception {
+        startClusterWithAKey();
+        PutRequest put = PutRequest.newBuilder().setKey(KEY).setValue(KEY).build();
+        call("n1", channel -> KVGrpc.newBlockingStub(channel).put(put));
+        long oddId = read("n3").getHeader().getMemberId();
+        Node odd = Objects.requireNonNull(running.get("n3"));
+        HistoryPage history = odd.replicas().get(0).keyspace().history(1, KeyRange.ALL, 100);
+        List<Event> events = ((HistoryPage.Events) history).events();
+        events.get(events.size() - 1).keyValue().value().sharedArray()[0] ^= 1;
+
+        stop("n1");
+        start(member("n1"));
+
+        assertThat(odd.failure().get(60, TimeUnit.SECONDS)).contains("differ from those of the majority");
+        Eventually.eventually("the alarm", () -> alarms("n2"), raised -> !raised.isEmpty());
+        assertThat(alarms("n2"))
+                .containsExactly(AlarmMember.newBuilder()
+                        .setMemberID(oddId)
+                        .setAlarm(AlarmType.CORRUPT)
+                        .build());
+        call("n2", channel -> KVGrpc.newBlockingStub(channel).put(put));
+        assertRepairedFrom(oddId, member("n3"));
+        Eventually.eventually("the end of the alarm", () -> alarms("n2"), List::isEmpty);
+    }
+
+    private void assertRepairedFrom(long oldId, NodeOptions.Builder flags) throws Exception {
+        stop("n3");
+        start(flags).ready().get(60, TimeUnit.SECONDS);
+        RangeResponse repaired = read("n3");
+        assertThat(repaired.getKvs(0).getValue()).isEqualTo(KEY);
+        assertThat(repaired.getHeader().getMemberId()).isNotEqualTo(oldId);
+    }
+
     @Test
     void aMemberWithADamagedLogIsRepairedAndKeepsItsNewId() throws Exception {
         startClusterWithAKey();
@@ -162,7 +214,8 @@ class NodeRepairTest {
         startClusterWithAKey();
         assertRepaired(data -> flip(data.resolve("identity")), alone("n3"));
         assertRepaired(data -> flip(data.resolve("members")), alone("n3"));
-        assertRepaired(data -> Files.delete(data.resolve("identity")), member("n3").joinExisting(true));
+        assertRepaired(
+                data -> Files.delete(data.resolve("identity")), member("n3").joinExisting(true));
         assertRepaired(data -> UntrustedDisk.mark(data, "its hash differs"), member("n3"));
         assertThat(directory.resolve("n3/untrusted")).doesNotExist();
     }

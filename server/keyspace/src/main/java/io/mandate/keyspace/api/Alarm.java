@@ -7,7 +7,9 @@ public record Alarm(long memberId, Kind kind) {
     public enum Kind {
         /** A member has exceeded its space quota: puts and lease grants are refused until the alarm is cleared. */
         NO_SPACE,
-        /** The data of a member differ from those of the others: all commands on data and leases are refused. */
-        CORRUPT
+        /** Nobody knows whose data are right: all commands on data and leases are refused. */
+        CORRUPT,
+        /** The data of a member differ from those of a majority. That member stops, and the others go on. */
+        DIVERGED
     }
 }

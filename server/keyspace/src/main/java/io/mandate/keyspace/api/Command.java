@@ -11,6 +11,8 @@ public sealed interface Command
                 Command.LeaseGrant,
                 Command.LeaseRevoke,
                 Command.LeaseExpire,
+                LeaseCheckpoint,
+                Comparison,
                 Command.SetAlarm,
                 Command.PublishMember,
                 AuthChange,
@@ -44,6 +46,10 @@ public sealed interface Command
         R leaseRevoke(LeaseRevoke revoke);
 
         R leaseExpire(LeaseExpire expire);
+
+        R leaseCheckpoint(LeaseCheckpoint checkpoint);
+
+        R comparison(Comparison comparison);
 
         R setAlarm(SetAlarm setAlarm);
 

@@ -5,7 +5,9 @@ import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Compare;
+import io.mandate.keyspace.api.Comparison;
 import io.mandate.keyspace.api.KeyRange;
+import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Recovery;
@@ -38,7 +40,9 @@ public final class RequestCodec {
     private static final int LOGIN = 13;
     private static final int BEGIN_RECOVERY = 14;
     private static final int FINISH_RECOVERY = 15;
-    private static final int RAISE_REVISION = 24;
+    private static final int LEASE_CHECKPOINT = 16;
+    private static final int COMPARISON = 17;
+    private static final int RAISE_REVISION = 18;
 
     /** Precedes the origin of a recovery. It is no valid bump, so 1230f2af refuses what it would finish differently. */
     private static final long WITH_ORIGIN = -2;
@@ -129,6 +133,8 @@ public final class RequestCodec {
             case LEASE_REVOKE -> new Command.LeaseRevoke(in.number());
             case LEASE_EXPIRE ->
                 new Command.LeaseExpire(in.number(), in.list(each -> new Command.Expiry(each.number(), each.number())));
+            case LEASE_CHECKPOINT -> UpkeepCodec.checkpoint(in);
+            case COMPARISON -> UpkeepCodec.comparison(in);
             case SET_ALARM -> new Command.SetAlarm(alarm(in), in.flag());
             case PUBLISH_MEMBER -> new Command.PublishMember(member(in));
             case AUTH_CHANGE -> AuthCodec.change(in);
@@ -317,6 +323,16 @@ public final class RequestCodec {
         }
 
         @Override
+        public Integer leaseCheckpoint(LeaseCheckpoint checkpoint) {
+            return LEASE_CHECKPOINT;
+        }
+
+        @Override
+        public Integer comparison(Comparison comparison) {
+            return COMPARISON;
+        }
+
+        @Override
         public Integer setAlarm(Command.SetAlarm setAlarm) {
             return SET_ALARM;
         }
@@ -436,6 +452,18 @@ public final class RequestCodec {
                 each.number(expiry.leaseId());
                 each.number(expiry.grantIndex());
             });
+            return true;
+        }
+
+        @Override
+        public Boolean leaseCheckpoint(LeaseCheckpoint checkpoint) {
+            UpkeepCodec.checkpoint(checkpoint, sink);
+            return true;
+        }
+
+        @Override
+        public Boolean comparison(Comparison comparison) {
+            UpkeepCodec.comparison(comparison, sink);
             return true;
         }
 

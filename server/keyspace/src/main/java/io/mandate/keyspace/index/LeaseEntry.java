@@ -14,21 +14,38 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaseEntry extends LongTable.Entry {
     /** This object, and its slots in the table. */
-    private static final int BYTES = 40 + 16;
+    private static final int BYTES = 48 + 16;
 
     /** An empty skip list with its counter and its first index nodes. */
     private static final int KEY_SET_BYTES = 176;
 
     private final long ttlMillis;
     private final long grantIndex;
+    private final long endNanos;
 
     /** Null, one key ({@code byte[]}), or a sorted set of keys. */
     private volatile @Nullable Object keys;
 
     public LeaseEntry(long id, long ttlMillis, long grantIndex) {
+        this(id, ttlMillis, grantIndex, Lease.NO_END);
+    }
+
+    public LeaseEntry(long id, long ttlMillis, long grantIndex, long endNanos) {
         super(id);
         this.ttlMillis = ttlMillis;
         this.grantIndex = grantIndex;
+        this.endNanos = endNanos;
+    }
+
+    /** A replacement with the same keys. This entry does not change, because a snapshot may hold it. */
+    LeaseEntry withEnd(long newEndNanos) {
+        LeaseEntry changed = new LeaseEntry(id(), ttlMillis, grantIndex, newEndNanos);
+        changed.keys = keys;
+        return changed;
+    }
+
+    public long endNanos() {
+        return endNanos;
     }
 
     public long ttlMillis() {
@@ -40,7 +57,7 @@ public final class LeaseEntry extends LongTable.Entry {
     }
 
     public Lease toLease() {
-        return new Lease(id(), ttlMillis, grantIndex);
+        return new Lease(id(), ttlMillis, grantIndex, endNanos);
     }
 
     /** See {@link LeaseTable#attach}. */

@@ -1,7 +1,9 @@
 package io.mandate.keyspace.index;
 
 import io.mandate.keyspace.api.Lease;
+import io.mandate.keyspace.api.LeaseCheckpoint;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /** The leases with their keys. One writer, any number of readers. */
 public final class LeaseTable extends LongTable<LeaseEntry> {
@@ -17,6 +19,28 @@ public final class LeaseTable extends LongTable<LeaseEntry> {
     public void end(LeaseEntry lease) {
         remove(lease.id());
         heapBytes -= lease.heapBytes();
+    }
+
+    /** Sets and removes the ends that a checkpoint names. Writer only. */
+    public void checkpoint(LeaseCheckpoint checkpoint) {
+        checkpoint.renewed().forEach(leaseId -> forgetEnd(get(leaseId)));
+        for (LeaseCheckpoint.End end : checkpoint.ends()) {
+            LeaseEntry lease = get(end.leaseId());
+            if (lease != null && lease.grantIndex() == end.grantIndex()) {
+                put(lease.withEnd(end.endNanos()));
+            }
+        }
+    }
+
+    /** Removes the ends of all leases. Writer only. */
+    public void forgetEnds() {
+        forEach(this::forgetEnd);
+    }
+
+    private void forgetEnd(@Nullable LeaseEntry lease) {
+        if (lease != null && lease.endNanos() != Lease.NO_END) {
+            put(lease.withEnd(Lease.NO_END));
+        }
     }
 
     /** A view of all leases, in no particular order. */

@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.IntPredicate;
 
 /**
  * A 64-bit hash of records. Members, alarms, keys and changes are hashed in their order. Leases, sessions and answers
@@ -15,12 +16,24 @@ public final class ContentHash implements RecordSink {
     private static final long PRIME = 0x9e3779b97f4a7c15L;
 
     private final Sink.Growing record = new Sink.Growing();
+    private final IntPredicate types;
+    private boolean included;
     private boolean ordered;
     private long chain;
     private long sum;
 
+    /** Hashes all records. */
+    public ContentHash() {
+        this(type -> true);
+    }
+
+    ContentHash(IntPredicate types) {
+        this.types = types;
+    }
+
     @Override
     public Sink start(int type) {
+        included = types.test(type);
         record.clear();
         record.octet(type);
         ordered = type != SnapshotFormat.LEASE && type != SnapshotFormat.SESSION && type != SnapshotFormat.ANSWER;
@@ -29,6 +42,9 @@ public final class ContentHash implements RecordSink {
 
     @Override
     public void end() {
+        if (!included) {
+            return;
+        }
         long hash = hash(record.written());
         if (ordered) {
             chain = mix(chain * PRIME + hash);

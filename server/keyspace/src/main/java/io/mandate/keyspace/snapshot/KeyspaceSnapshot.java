@@ -49,7 +49,7 @@ public final class KeyspaceSnapshot implements AutoCloseable {
             frameNumber = 0;
             return Optional.of(ByteBuffer.allocate(SnapshotFormat.PREAMBLE_BYTES)
                     .put(SnapshotFormat.MAGIC)
-                    .putInt(SnapshotFormat.VERSION)
+                    .putInt(SnapshotFormat.versionOf(captured))
                     .array());
         }
         int payloadMax = SnapshotFormat.FRAME_BYTES_MAX - SnapshotFormat.FRAME_HEADER_BYTES;
@@ -69,7 +69,18 @@ public final class KeyspaceSnapshot implements AutoCloseable {
      * without a snapshot. Takes as long as reading all data. Does not affect the chunks.
      */
     public long contentHash() {
-        ContentHash hash = new ContentHash();
+        return hash(new ContentHash());
+    }
+
+    /**
+     * A hash of the keys with their history, the leases and the users, by which running replicas are compared. It
+     * leaves out what two releases may keep differently, such as the answers for retries.
+     */
+    public long dataHash() {
+        return hash(new ContentHash(SnapshotFormat::isData)) ^ revision();
+    }
+
+    private long hash(ContentHash hash) {
         StateRecords all = new StateRecords(captured);
         while (all.step(hash)) {
             // every record

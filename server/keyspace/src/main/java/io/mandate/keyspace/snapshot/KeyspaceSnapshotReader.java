@@ -2,6 +2,7 @@ package io.mandate.keyspace.snapshot;
 
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyspaceLimits;
+import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.codec.AuthCodec;
@@ -156,7 +157,6 @@ public final class KeyspaceSnapshotReader {
         }
     }
 
-    /** Reads a record of version 1. A version with other content gets a reader of its own. */
     private void record(Source in) {
         int type = in.octet();
         if (type != SnapshotFormat.HEADER && header == null) {
@@ -171,7 +171,9 @@ public final class KeyspaceSnapshotReader {
                 header = new StateHeader(in.number(), in.number(), in.number(), in.number(), in.number(), in.number());
             case SnapshotFormat.MEMBER -> state.addMember(RequestCodec.member(in));
             case SnapshotFormat.ALARM -> state.addAlarm(RequestCodec.alarm(in));
-            case SnapshotFormat.LEASE -> state.addLease(in.number(), in.number(), in.number());
+            case SnapshotFormat.LEASE_CLOCK -> state.leaseClock(in.number());
+            case SnapshotFormat.LEASE ->
+                state.addLease(in.number(), in.number(), in.number(), in.isAtEnd() ? Lease.NO_END : in.number());
             case SnapshotFormat.SESSION -> state.addSession(in.number(), in.number());
             case SnapshotFormat.ANSWER ->
                 state.addAnswer(new ClientSession.Answer(

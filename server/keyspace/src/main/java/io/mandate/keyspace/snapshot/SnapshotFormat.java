@@ -1,7 +1,11 @@
 package io.mandate.keyspace.snapshot;
 
+import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.codec.Sink;
 import io.mandate.keyspace.index.Version;
+import io.mandate.keyspace.state.CapturedState;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
@@ -14,18 +18,18 @@ import java.util.zip.CRC32C;
  * frame    := length of payload (int) CRC-32C of frame number and payload (int) payload
  * payloads, joined := record*; a record may span frames
  * record   := length of type and content (int) type (byte) content
- * order    := HEADER MEMBER* ALARM* AUTH? CLOCK? RECOVERY? LEASE* (SESSION ANSWER*)* BASE* CHANGE* END
+ * order    := HEADER MEMBER* ALARM* AUTH? CLOCK? RECOVERY? LEASE_CLOCK? LEASE* (SESSION ANSWER*)* BASE* CHANGE* END
  * </pre>
  *
  * BASE records are the keys that were last changed before the compacted revision and existed at it. CHANGE records are
  * the history from the compacted revision on, including deletes. The keys of each lease follow from them.
  *
- * <p>Version 1 is the only one so far. A change of any record's content makes a new version; older versions stay
- * readable.
+ * <p>Version 2 adds the two clocks, the end of a lease, the origin of a recovery and the alarm DIVERGED. A state
+ * without any of them is written as version 1, which members of peer protocol 2 read.
  */
 final class SnapshotFormat {
     static final byte[] MAGIC = "MNDTSNAP".getBytes(StandardCharsets.US_ASCII);
-    static final int VERSION = 1;
+    static final int VERSION = 2;
     static final int PREAMBLE_BYTES = 12;
     static final int FRAME_HEADER_BYTES = 8;
 
@@ -46,11 +50,24 @@ final class SnapshotFormat {
     static final int END = 9;
     static final int AUTH = 10;
     static final int RECOVERY = 11;
-
-    /** Only after a restore or a raised revision that 1230f2af has no part in. That release refuses the record. */
-    static final int CLOCK = 24;
+    static final int LEASE_CLOCK = 12;
+    static final int CLOCK = 13;
 
     private SnapshotFormat() {}
+
+    static int versionOf(CapturedState state) {
+        Recovery recovery = state.recovery();
+        boolean needsSecond = state.leaseClockNanos() != 0
+                || !state.revisionClock().equals(RevisionClock.INITIAL)
+                || (recovery != null && recovery.origin() != null)
+                || state.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.DIVERGED);
+        return needsSecond ? 2 : 1;
+    }
+
+    /** Whether clients can read what a record of this type holds. */
+    static boolean isData(int type) {
+        return type == BASE || type == CHANGE || type == LEASE || type == AUTH;
+    }
 
     /** Includes the frame's number, so that a missing, repeated or moved frame is detected as well as a damaged one. */
     static int checksum(long frameNumber, ByteBuffer payload) {

@@ -2,6 +2,7 @@ package io.mandate.keyspace.snapshot;
 
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.AuthState;
+import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.codec.AuthCodec;
@@ -35,6 +36,7 @@ final class StateRecords {
             header(captured.header(), sink);
             membersAndAlarms(sink);
             authAndRecovery(sink);
+            leaseClock(sink);
             return true;
         }
         if (leasePart < captured.leases().parts()) {
@@ -89,11 +91,21 @@ final class StateRecords {
         }
     }
 
+    private void leaseClock(RecordSink sink) {
+        if (captured.leaseClockNanos() != 0) {
+            sink.start(SnapshotFormat.LEASE_CLOCK).number(captured.leaseClockNanos());
+            sink.end();
+        }
+    }
+
     private static void lease(LeaseEntry lease, RecordSink sink) {
         Sink record = sink.start(SnapshotFormat.LEASE);
         record.number(lease.id());
         record.number(lease.ttlMillis());
         record.number(lease.grantIndex());
+        if (lease.endNanos() != Lease.NO_END) {
+            record.number(lease.endNanos());
+        }
         sink.end();
     }
 

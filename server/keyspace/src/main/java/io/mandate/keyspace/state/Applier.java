@@ -6,6 +6,8 @@ import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Comparison;
+import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
@@ -240,6 +242,22 @@ public final class Applier implements Command.Handler<Applied> {
         return changed(new Outcome.Done(state.revision()), ended);
     }
 
+    /** No alarm forbids it, because renewals may wait for it. */
+    @Override
+    public Applied leaseCheckpoint(LeaseCheckpoint checkpoint) {
+        if (checkpoint.leaderTerm() != term || checkpoint.clockNanos() <= state.leaseClockNanos()) {
+            return refused(Reason.STALE_TERM);
+        }
+        state.leases.checkpoint(checkpoint);
+        state.leaseClockNanos(checkpoint.clockNanos());
+        return done();
+    }
+
+    @Override
+    public Applied comparison(Comparison comparison) {
+        return done();
+    }
+
     @Override
     public Applied setAlarm(Command.SetAlarm setAlarm) {
         List<Alarm> alarms = new ArrayList<>(state.alarms());
@@ -306,6 +324,7 @@ public final class Applier implements Command.Handler<Applied> {
         state.revisionClock(recovery.clockAtBegin(state.revisionClock(), state.revision()));
         state.members(List.of());
         state.alarms(List.of());
+        state.leases.forgetEnds(); // the lost store may have renewed them after the backup
         state.authFence(0); // the backup of group 0 may be a moment older than this one
         state.recovery(recovery.after(state.recovery(), state.revision()));
         return done();

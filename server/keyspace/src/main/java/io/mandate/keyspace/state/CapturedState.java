@@ -24,5 +24,6 @@ public record CapturedState(
         long authFence,
         @Nullable Recovery recovery,
         RevisionClock revisionClock,
+        long leaseClockNanos,
         LongTable.Captured<LeaseEntry> leases,
         LongTable.Captured<ClientSession> sessions) {}

@@ -49,6 +49,7 @@ public final class State {
     private volatile List<Member> members = List.of();
     private volatile AuthState auth = AuthState.INITIAL;
     private volatile long authFence;
+    private volatile long leaseClockNanos;
     private volatile @Nullable Recovery recovery;
     private volatile RevisionClock revisionClock = RevisionClock.INITIAL;
     private volatile long heapBytes;
@@ -138,6 +139,10 @@ public final class State {
         return Optional.ofNullable(leases.get(leaseId)).map(LeaseEntry::toLease);
     }
 
+    public long leaseClockNanos() {
+        return leaseClockNanos;
+    }
+
     /** The number of leases. */
     public int leaseCount() {
         return leases.size();
@@ -212,6 +217,7 @@ public final class State {
                 authFence,
                 recovery,
                 revisionClock,
+                leaseClockNanos,
                 leases.capture(),
                 sessions.capture());
     }
@@ -270,6 +276,10 @@ public final class State {
     void auth(AuthState newAuth) {
         auth = newAuth;
         authHeapBytes = AuthSize.heapBytes(newAuth);
+    }
+
+    void leaseClockNanos(long newNanos) {
+        leaseClockNanos = newNanos;
     }
 
     void authFence(long newFence) {

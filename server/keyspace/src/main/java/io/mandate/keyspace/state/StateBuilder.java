@@ -51,8 +51,12 @@ public final class StateBuilder {
         state.recovery(recovery);
     }
 
-    public void addLease(long leaseId, long ttlMillis, long grantIndex) {
-        state.leases.start(new LeaseEntry(leaseId, ttlMillis, grantIndex));
+    public void leaseClock(long nanos) {
+        state.leaseClockNanos(nanos);
+    }
+
+    public void addLease(long leaseId, long ttlMillis, long grantIndex, long endNanos) {
+        state.leases.start(new LeaseEntry(leaseId, ttlMillis, grantIndex, endNanos));
     }
 
     /** Adds a client session, before its answers. */

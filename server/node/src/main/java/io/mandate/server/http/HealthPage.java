@@ -49,7 +49,8 @@ final class HealthPage implements Page {
         List<String> excluded = query.parameters().getOrDefault("exclude", List.of());
         for (Alarm alarm : replica.keyspace().alarms()) {
             String name = alarm.kind() == Alarm.Kind.NO_SPACE ? "NOSPACE" : "CORRUPT";
-            if (!excluded.contains(name)) {
+            // The member whose data differ has stopped. The others are healthy.
+            if (alarm.kind() != Alarm.Kind.DIVERGED && !excluded.contains(name)) {
                 return CompletableFuture.completedFuture("ALARM " + name);
             }
         }

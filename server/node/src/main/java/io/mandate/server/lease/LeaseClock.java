@@ -2,7 +2,11 @@ package io.mandate.server.lease;
 
 import io.mandate.keyspace.api.Command.Expiry;
 import io.mandate.keyspace.api.Lease;
+import io.mandate.keyspace.api.LeaseCheckpoint;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <table>
  *   <caption>States of a lease</caption>
  *   <tr><th>state</th><th>event</th><th>becomes</th></tr>
- *   <tr><td>absent</td><td>{@link #start}, {@link #renew}</td><td>running, due a full TTL from now (L4)</td></tr>
+ *   <tr><td>absent</td><td>{@link #start}, {@link #renew}</td><td>running, due a full TTL from now</td></tr>
+ *   <tr><td>absent</td><td>{@link #resume}</td><td>running, due when an earlier leader has said (L4)</td></tr>
  *   <tr><td>running</td><td>{@link #renew}</td><td>running, due a full TTL from now</td></tr>
  *   <tr><td>running</td><td>{@link #start} of another grant</td><td>running as that grant, due a full TTL from
  * now</td></tr>
@@ -37,6 +42,12 @@ final class LeaseClock {
         EXPIRING
     }
 
+    /** A shorter lease gets its full TTL from each leader: its holder needs that time to find the new one. */
+    static final long CHECKPOINTED_TTL_MILLIS_MIN = 5_000;
+
+    /** A lease that was not renewed for so long is idle, however long its TTL is. */
+    static final long IDLE_NANOS_MAX = 60_000_000_000L;
+
     private static final int SLOTS_FIRST = 64;
     private static final long TTL_NANOS_MAX = Long.MAX_VALUE / 4; // 73 years; adding it to a time must not overflow
 
@@ -48,6 +59,12 @@ final class LeaseClock {
     private long[] deadlines = new long[SLOTS_FIRST];
     private int slotsUsed;
 
+    /** The slots of leases that were renewed since their start here. */
+    private final BitSet renewed = new BitSet();
+
+    /** The slots of leases whose deadline is replicated, or about to be. */
+    private final BitSet checkpointed = new BitSet();
+
     /** Head of the free list, -1 if it is empty; each free slot has the next one in {@link #grants}. */
     private long freeSlot = -1;
 
@@ -58,6 +75,8 @@ final class LeaseClock {
     void clear() {
         index.clear();
         heap.clear();
+        renewed.clear();
+        checkpointed.clear();
         ids = new long[SLOTS_FIRST];
         grants = new long[SLOTS_FIRST];
         ttlMillis = new long[SLOTS_FIRST];
@@ -80,18 +99,27 @@ final class LeaseClock {
         slotOf(lease, nowNanos);
     }
 
+    /** Starts a lease whose deadline is known. */
+    void resume(Lease lease, long deadlineNanos) {
+        checkpointed.set(add(lease, deadlineNanos));
+    }
+
     /** The slot of this grant, whose time starts now if it is not known. */
     private int slotOf(Lease lease, long nowNanos) {
         int slot = index.slotOf(lease.id());
         if (slot >= 0 && grants[slot] == lease.grantIndex()) {
             return slot;
         }
+        return add(lease, nowNanos + ttlNanos(lease.ttlMillis()));
+    }
+
+    private int add(Lease lease, long deadlineNanos) {
         end(lease.id());
         int fresh = takeSlot();
         ids[fresh] = lease.id();
         grants[fresh] = lease.grantIndex();
         ttlMillis[fresh] = lease.ttlMillis();
-        deadlines[fresh] = nowNanos + ttlNanos(fresh);
+        deadlines[fresh] = deadlineNanos;
         index.add(fresh);
         heap.add(fresh, deadlines[fresh]);
         return fresh;
@@ -120,6 +148,9 @@ final class LeaseClock {
         }
         index.remove(leaseId);
         heap.remove(slot);
+        renewed.clear(slot);
+        checkpointed.clear(slot);
+        ttlMillis[slot] = 0;
         grants[slot] = freeSlot;
         freeSlot = slot;
     }
@@ -137,7 +168,9 @@ final class LeaseClock {
         if (!heap.contains(slot)) {
             return State.EXPIRING;
         }
-        deadlines[slot] = Math.max(deadlines[slot], nowNanos + ttlNanos(slot));
+        deadlines[slot] = Math.max(deadlines[slot], nowNanos + ttlNanos(ttlMillis[slot]));
+        renewed.set(slot);
+        checkpointed.clear(slot);
         return State.RUNNING;
     }
 
@@ -192,7 +225,44 @@ final class LeaseClock {
         return slot >= 0 && grants[slot] == expiry.grantIndex() ? slot : -1;
     }
 
-    private long ttlNanos(int slot) {
-        return ttlMillis[slot] > TTL_NANOS_MAX / 1_000_000 ? TTL_NANOS_MAX : ttlMillis[slot] * 1_000_000;
+    /**
+     * The deadlines that are due to be replicated, which count as checkpointed from now on.
+     *
+     * @param offsetNanos what makes a time of this clock one of the replicated clock
+     */
+    List<LeaseCheckpoint.End> takeIdle(long nowNanos, long offsetNanos, int leasesMax) {
+        List<LeaseCheckpoint.End> ends = new ArrayList<>();
+        for (int slot = checkpointed.nextClearBit(0);
+                slot < slotsUsed && ends.size() < leasesMax;
+                slot = checkpointed.nextClearBit(slot + 1)) {
+            if (ttlMillis[slot] >= CHECKPOINTED_TTL_MILLIS_MIN && isIdle(slot, nowNanos)) {
+                checkpointed.set(slot);
+                ends.add(new LeaseCheckpoint.End(ids[slot], grants[slot], Math.max(1, deadlines[slot] + offsetNanos)));
+            }
+        }
+        return ends;
+    }
+
+    /** Clients renew every third of the TTL, so a lease that is in use is not idle, unless its TTL is very long. */
+    private boolean isIdle(int slot, long nowNanos) {
+        long ttlNanos = ttlNanos(ttlMillis[slot]);
+        long sinceRenewalNanos = nowNanos - (deadlines[slot] - ttlNanos);
+        return !renewed.get(slot) || sinceRenewalNanos >= Math.min(ttlNanos / 2, IDLE_NANOS_MAX);
+    }
+
+    /** Has {@link #takeIdle} return a lease again, because its checkpoint may be lost. */
+    void uncheckpoint(long leaseId) {
+        int slot = index.slotOf(leaseId);
+        if (slot >= 0) {
+            checkpointed.clear(slot);
+        }
+    }
+
+    boolean hasCheckpointed() {
+        return !checkpointed.isEmpty();
+    }
+
+    private static long ttlNanos(long millis) {
+        return millis > TTL_NANOS_MAX / 1_000_000 ? TTL_NANOS_MAX : millis * 1_000_000;
     }
 }

@@ -1,6 +1,8 @@
 package io.mandate.server.lease;
 
 import io.mandate.server.raft.Replica;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -11,6 +13,9 @@ final class LeaseContext {
 
     /** Renewals that this node has granted as the leader; read by any thread. */
     final LongAdder renewed = new LongAdder();
+
+    /** The leases whose ends are in a checkpoint that is not known to be applied or lost. */
+    final Set<Long> unsettled = new HashSet<>();
 
     /** Runs a task on the keeper's thread, in its next run. */
     final Executor loop;

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>a request arrives</td><td>joins the next proof of leadership ({@link LeaseRequests}, L2)</td><td>joins the
  * next message to the leader</td></tr>
  *   <tr><td>a lease is due</td><td>a proof, then a command ({@link LeaseExpiries}, L3)</td><td>–</td></tr>
- *   <tr><td>leadership gained, data replaced</td><td>all leases restart with their full TTL (L4)</td><td>–</td></tr>
+ *   <tr><td>leadership gained, data replaced</td><td>all leases resume ({@link LeaseCheckpoints},
+ * L4)</td><td>–</td></tr>
  *   <tr><td>leadership lost</td><td>–</td><td>the clock is cleared, local requests go to the next leader</td></tr>
  *   <tr><td>a suspension is noticed</td><td>the clock of leases was stopped ({@link SuspensionAwareClock}), earlier
  * proofs are discarded</td><td>–</td></tr>
@@ -65,6 +66,7 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
     private final LeaseContext context;
     private final LeaseRequests requests;
     private final LeaseExpiries expiries;
+    private final LeaseCheckpoints checkpoints;
     private final SuspensionAwareClock suspensionAwareClock;
     private long runNanos;
 
@@ -82,6 +84,7 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
         this.context = new LeaseContext(replica, this::execute);
         this.requests = new LeaseRequests(context);
         this.expiries = new LeaseExpiries(context, requests);
+        this.checkpoints = new LeaseCheckpoints(context, requests);
         this.runNanos = nanoTime.getAsLong();
         this.plannedNanos = runNanos;
         this.suspensionAwareClock = new SuspensionAwareClock(runNanos);
@@ -190,15 +193,12 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
         });
     }
 
-    /**
-     * The times of the last renewals are unknown, so all leases restart with their full TTL (L4). Takes 0.3 µs a lease,
-     * and does not run on the thread that applies entries (etcd #9496).
-     */
+    /** Takes 0.3 µs a lease, and does not run on the thread that applies entries (etcd #9496). */
     private void restart() {
         context.clock.clear();
         Keyspace keyspace = context.replica.keyspace();
         if (context.isLeading() && !keyspace.isReleased()) {
-            keyspace.leases().forEach(lease -> context.clock.start(lease, context.nowNanos));
+            checkpoints.resumeAll();
             LOG.info("leases-restarted count={} term={}", context.clock.size(), context.leaderTerm);
         }
     }
@@ -264,6 +264,7 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
         tasksDue.forEach(Runnable::run);
         requests.send();
         expiries.expireDue();
+        checkpoints.proposeIfDue();
     }
 
     private static <T> List<T> drain(Queue<T> queue) {

@@ -50,6 +50,8 @@ final class LeaseRequests {
     private final Set<List<LeaseRequest>> inProof = identitySet();
     private final Set<List<LeaseRequest>> inMessage = identitySet();
     private final Map<Long, List<LeaseRequest>> ofExpiring = new HashMap<>();
+    private final Deque<LeaseRequest> ofCheckpointed = new ArrayDeque<>();
+    private final Set<List<LeaseRequest>> inCheckpoint = identitySet();
     private final Deque<Retry> retries = new ArrayDeque<>();
 
     LeaseRequests(LeaseContext context) {
@@ -132,11 +134,42 @@ final class LeaseRequests {
         Lease lease = found.get();
         if (request.kind == LeaderCall.LEASE_TIME_TO_LIVE) {
             request.complete(context.clock.time(lease, context.nowNanos));
-        } else if (context.clock.renew(lease, context.nowNanos) == LeaseClock.State.RUNNING) {
+        } else if (context.clock.renew(lease, context.nowNanos) == LeaseClock.State.EXPIRING) {
+            ofExpiring.computeIfAbsent(lease.id(), none -> new ArrayList<>(1)).add(request);
+        } else if (mayHaveReplicatedEnd(lease)) {
+            ofCheckpointed.add(request);
+        } else {
             context.renewed.increment();
             request.complete(new LeaseTime(lease.ttlMillis(), lease.ttlMillis()));
+        }
+    }
+
+    /** The next leader would end the lease then, so no renewal is acknowledged until that end is removed (L1). */
+    private boolean mayHaveReplicatedEnd(Lease lease) {
+        return lease.hasEnd() || (!context.unsettled.isEmpty() && context.unsettled.contains(lease.id()));
+    }
+
+    boolean waitForCheckpoint() {
+        return !ofCheckpointed.isEmpty();
+    }
+
+    /** Renewals that wait until a checkpoint has removed the ends of their leases. */
+    List<LeaseRequest> takeForCheckpoint(int requestsMax) {
+        List<LeaseRequest> batch = new ArrayList<>();
+        while (batch.size() < requestsMax && !ofCheckpointed.isEmpty()) {
+            batch.add(ofCheckpointed.removeFirst());
+        }
+        inCheckpoint.add(batch);
+        return batch;
+    }
+
+    /** The checkpoint has an outcome, and its renewals wait for a new proof; or it has failed, and so do they. */
+    void checkpointEnded(List<LeaseRequest> batch, @Nullable Throwable failure) {
+        inCheckpoint.remove(batch);
+        if (failure == null) {
+            waiting.addAll(batch);
         } else {
-            ofExpiring.computeIfAbsent(lease.id(), none -> new ArrayList<>(1)).add(request);
+            batch.forEach(request -> failed(request, failure));
         }
     }
 
@@ -234,12 +267,16 @@ final class LeaseRequests {
     void leadershipLost() {
         ofExpiring.values().forEach(waiting::addAll);
         ofExpiring.clear();
+        waiting.addAll(ofCheckpointed);
+        ofCheckpointed.clear();
     }
 
     void failAll(Throwable failure) {
         List<LeaseRequest> all = new ArrayList<>(waiting);
         inProof.forEach(all::addAll);
         inMessage.forEach(all::addAll);
+        inCheckpoint.forEach(all::addAll);
+        all.addAll(ofCheckpointed);
         ofExpiring.values().forEach(all::addAll);
         retries.forEach(retry -> all.add(retry.request));
         all.forEach(request -> request.fail(failure));

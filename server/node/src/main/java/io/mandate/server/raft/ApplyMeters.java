@@ -3,8 +3,10 @@ package io.mandate.server.raft;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Comparison;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.KeyValue;
+import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.TxnOperation;
@@ -133,6 +135,8 @@ public final class ApplyMeters {
                 "Compaction",
                 "LeaseGrant",
                 "LeaseRevoke",
+                "LeaseCheckpoint",
+                "HashKV",
                 "Alarm",
                 "ClusterMemberAttrSet",
                 "AuthChange",
@@ -173,6 +177,16 @@ public final class ApplyMeters {
         @Override
         public String leaseExpire(Command.LeaseExpire expire) {
             return "LeaseRevoke";
+        }
+
+        @Override
+        public String leaseCheckpoint(LeaseCheckpoint checkpoint) {
+            return "LeaseCheckpoint";
+        }
+
+        @Override
+        public String comparison(Comparison comparison) {
+            return "HashKV";
         }
 
         @Override

@@ -1,7 +1,10 @@
 package io.mandate.server.raft;
 
 import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.Comparison;
+import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Notified of a replica's transitions, in order, on the thread that applies commands: implementations must return at
@@ -15,6 +18,13 @@ public interface StateMachineListener {
      * {@linkplain Applied#omitted omitted}.
      */
     default void applied(long term, List<Applied> batch) {}
+
+    /**
+     * A step of a comparison was applied just now.
+     *
+     * @param capture captures the keyspace as it is at this step; may only be used during this call
+     */
+    default void compared(Comparison step, Supplier<KeyspaceSnapshot> capture) {}
 
     /** The keyspace was replaced by a leader's snapshot: state derived from earlier events must be derived again. */
     default void restored() {}

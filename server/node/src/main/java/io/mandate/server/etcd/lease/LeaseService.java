@@ -14,7 +14,6 @@ import io.mandate.etcdapi.LeaseRevokeResponse;
 import io.mandate.etcdapi.LeaseTimeToLiveRequest;
 import io.mandate.etcdapi.LeaseTimeToLiveResponse;
 import io.mandate.keyspace.api.Command;
-import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.server.etcd.call.AccessControl;
@@ -143,7 +142,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> responses) {
         Caller caller = access.caller(replica);
-        CompletableFuture<LeaseTimeToLiveResponse> found = caller.read(Requirement.ANY_USER, () -> timeToLive(caller, request));
+        CompletableFuture<LeaseTimeToLiveResponse> found =
+                caller.read(Requirement.ANY_USER, () -> timeToLive(caller, request));
         // The keys in the response count, whichever the lease has by now.
         UnaryResponses.send(
                 found.thenCompose(response -> caller.authorize(Requirement.readAll(response.getKeysList()))
@@ -180,6 +180,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         Caller caller = access.caller(replica);
         CompletableFuture<LeaseLeasesResponse.Builder> listed = caller.read(Requirement.ANY_USER, replica::readBarrier)
                 .thenComposeAsync(read -> lists.leases(caller), largeReads);
-        UnaryResponses.send(listed, responses, response -> response.setHeader(headers.now()).build());
+        UnaryResponses.send(
+                listed, responses, response -> response.setHeader(headers.now()).build());
     }
 }

@@ -120,7 +120,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private static AlarmType wire(Alarm.Kind kind) {
         return switch (kind) {
             case NO_SPACE -> AlarmType.NOSPACE;
-            case CORRUPT -> AlarmType.CORRUPT;
+            case CORRUPT, DIVERGED -> AlarmType.CORRUPT;
         };
     }
 
@@ -171,8 +171,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     /** The alarms that a request clears: those it names that are active. */
     private List<Alarm> requestedAndActive(AlarmRequest request) {
-        return requestedAlarms(request).stream()
-                .filter(replica.keyspace().alarms()::contains)
+        return replica.keyspace().alarms().stream()
+                .filter(alarm -> alarm.memberId() == request.getMemberID() && wire(alarm.kind()) == request.getAlarm())
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Comparison;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
@@ -109,6 +110,9 @@ final class KeyspaceMachine {
                 answerBytes += rules.isReplicated() ? 0 : AnswerSize.of(result.outcome());
             }
             addUnpublished(request, result);
+            if (request.command() instanceof Comparison step) {
+                listeners.forEach(listener -> listener.compared(step, this::capture));
+            }
             if (request.command() instanceof Command.FinishRecovery
                     || request.command() instanceof Command.RaiseRevision) {
                 install(keyspace); // the revision has leapt without events

@@ -190,6 +190,13 @@ public final class RaftDriver {
         return tasks.failure();
     }
 
+    /** Ends the node, because it must not take part any more. */
+    void fail(String reason) {
+        tasks.execute(() -> {
+            throw new IdentityException(reason);
+        });
+    }
+
     /** Is completed with the reason when another node says that no group has this one any more. */
     CompletableFuture<String> removal() {
         return changes.removal();

@@ -216,6 +216,15 @@ public final class RaftHost implements AutoCloseable {
         UntrustedDisk.mark(options.dataDirectory(), reason);
     }
 
+    /** As {@link #distrustDisk}, and then the node fails, so that it serves nobody. */
+    public void abandonData(String reason) {
+        try {
+            distrustDisk(reason);
+        } finally {
+            driver.fail(reason);
+        }
+    }
+
     /** The members of the cluster, and their changes. */
     public MembershipService members() {
         return driver.members();

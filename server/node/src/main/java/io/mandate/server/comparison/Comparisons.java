@@ -1,0 +1,68 @@
+package io.mandate.server.comparison;
+
+import io.mandate.server.raft.group.RaftReplica;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link ReplicaComparison} of all groups of a node, on one thread. Thread-safe. */
+public final class Comparisons implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Comparisons.class);
+
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, new DefaultThreadFactory("replica-comparison", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final CompletableFuture<String> failure = new CompletableFuture<>();
+    private final List<ReplicaComparison> groups;
+
+    /**
+     * Registers with the replicas, which must not be started yet.
+     *
+     * @param diverged stops this node, for the given reason
+     */
+    public Comparisons(List<RaftReplica> replicas, Consumer<String> diverged) {
+        this.groups = replicas.stream()
+                .map(replica -> new ReplicaComparison(
+                        replica.group(),
+                        replica,
+                        () -> replica.appliedConfiguration().voters(),
+                        task -> thread.execute(() -> run(task)),
+                        diverged))
+                .toList();
+    }
+
+    /** Begins the first comparisons. The replicas must have caught up. */
+    public void start() {
+        groups.forEach(ReplicaComparison::start);
+        long nanos = ReplicaComparison.TICK.toNanos();
+        thread.scheduleWithFixedDelay(
+                () -> run(() -> groups.forEach(ReplicaComparison::tick)), nanos, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Data that cannot even be hashed must not be served either. */
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error bug) {
+            LOG.error("comparison-failed", bug);
+            failure.complete("comparing the replicas failed: " + bug);
+        }
+    }
+
+    /** Completes with the reason if a comparison throws. */
+    public CompletableFuture<String> failure() {
+        return failure;
+    }
+
+    /** Does not interrupt the thread, which may be writing a file. */
+    @Override
+    public void close() {
+        thread.getQueue().clear();
+        thread.shutdown();
+    }
+}
