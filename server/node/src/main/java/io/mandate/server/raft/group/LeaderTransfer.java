@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Hands the leadership of a group over to another member (Raft thesis §3.10). Thread-safe. */
 public final class LeaderTransfer {
-    private static final long ANSWER_MILLIS_MAX = 250;
+    /** Enough for a busy member. One that does not answer is tried all the same. */
+    private static final long ANSWER_MILLIS_MAX = 2_000;
 
     private final LoopTasks loop;
     private final PeerNetwork network;
