@@ -14,6 +14,9 @@ public record SegmentLogOptions(int groups, int segmentBytes, int segmentsMax, b
     /** Far more than are useful on one node. */
     public static final int GROUPS_MAX = 4_096;
 
+    /** The size of a node's files. */
+    public static final int SEGMENT_BYTES = 64 << 20;
+
     /** The largest file that a {@link Location} can address. */
     public static final int SEGMENT_BYTES_MAX = Location.OFFSET_MAX;
 
@@ -42,7 +45,11 @@ public record SegmentLogOptions(int groups, int segmentBytes, int segmentsMax, b
 
     /** Files of 64 MiB; copying begins above 8 files. */
     public static SegmentLogOptions forGroups(int groups, boolean create) {
-        return new SegmentLogOptions(groups, 64 << 20, 8, create);
+        return new SegmentLogOptions(groups, SEGMENT_BYTES, 8, create);
+    }
+
+    public SegmentLogOptions withSegmentBytes(int bytes) {
+        return new SegmentLogOptions(groups, bytes, segmentsMax, create);
     }
 
     /** The longest entry: it must fit into a segment with its head and seal. */

@@ -93,6 +93,7 @@ public final class RaftHost implements AutoCloseable {
     private final RaftDriver driver;
     private @Nullable SegmentLog log;
     private UnaryOperator<LogDisk> aroundDisk = UnaryOperator.identity();
+    private int segmentBytes = SegmentLogOptions.SEGMENT_BYTES;
     private boolean started;
     private boolean stopped;
     private long handOverNanosLeft = TimeUnit.MILLISECONDS.toNanos(HAND_OVER_MILLIS_MAX);
@@ -283,9 +284,10 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** Starts on a disk with faults. */
-    synchronized void start(UnaryOperator<LogDisk> faults) {
+    /** Starts on a disk with faults, and with segments of another size. */
+    synchronized void start(UnaryOperator<LogDisk> faults, int bytesOfSegments) {
         aroundDisk = faults;
+        segmentBytes = bytesOfSegments;
         start();
     }
 
@@ -346,7 +348,8 @@ public final class RaftHost implements AutoCloseable {
     private SegmentLog openLog() {
         return SegmentLog.open(
                 logDirectory(),
-                SegmentLogOptions.forGroups(options.settings().groups(), identity.isFresh()),
+                SegmentLogOptions.forGroups(options.settings().groups(), identity.isFresh())
+                        .withSegmentBytes(segmentBytes),
                 logForces,
                 aroundDisk);
     }

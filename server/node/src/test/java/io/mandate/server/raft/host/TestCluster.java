@@ -2,13 +2,17 @@ package io.mandate.server.raft.host;
 
 import static io.mandate.server.Eventually.eventually;
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.FreePorts;
+import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.log.SegmentLogOptions;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicaOptions;
@@ -48,6 +52,7 @@ final class TestCluster implements AutoCloseable {
     private final int groups;
     private final long snapshotCommands;
     private final long electionTimeoutMillis;
+    private int segmentBytes = SegmentLogOptions.SEGMENT_BYTES;
 
     TestCluster(Path directory, int size, long snapshotCommands) {
         // Longer than the default: load on the machine must not change leaders in tests that are not about that.
@@ -66,6 +71,12 @@ final class TestCluster implements AutoCloseable {
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }
+    }
+
+    /** Gives the members that start from now on files of this size for their logs. */
+    TestCluster withSegmentBytes(int bytes) {
+        segmentBytes = bytes;
+        return this;
     }
 
     ReplicaOptions options(long id, boolean joinExisting) {
@@ -128,8 +139,17 @@ final class TestCluster implements AutoCloseable {
     }
 
     private RaftHost start(long id, ReplicaOptions options, PeerVersions versions) {
-        RaftHost host = new RaftHost(options, versions);
-        host.start(disk(id)::around);
+        return start(id, new RaftHost(options, versions));
+    }
+
+    /** Starts a member whose first attempt must find damage, as a node does. */
+    RaftHost startRepaired(long id) {
+        DamagedFileException damage = catchThrowableOfType(DamagedFileException.class, () -> start(id, false));
+        return start(id, RaftHost.repaired(options(id, false), requireNonNull(damage, "no damage was found")));
+    }
+
+    private RaftHost start(long id, RaftHost host) {
+        host.start(disk(id)::around, segmentBytes);
         running.put(id, host);
         return host;
     }
@@ -241,6 +261,11 @@ final class TestCluster implements AutoCloseable {
      */
     Outcome put(int group, String key, String value) {
         return whileLeadersMove(() -> put(leader(group), key, value));
+    }
+
+    /** Proposes any command as {@link #put(int, String, String)} writes. */
+    Outcome propose(int group, Command command) {
+        return whileLeadersMove(() -> get(leader(group).propose(Request.of(command))));
     }
 
     /** Reads as {@link #put(int, String, String)} writes. */
