@@ -1,6 +1,7 @@
 package io.mandate.server.raft.host;
 
 import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.membership.PeerDirectory;
 import io.mandate.server.raft.transport.PeerHello;
@@ -15,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class PeerAdmission implements PeerRules {
     private final Identity identity;
     private final RestoredFounders founders;
+    private final ReplicaOptions flags;
 
     /** Null until {@link #consult} is called. */
     private volatile @Nullable PeerDirectory directory;
 
-    PeerAdmission(Identity identity, RestoredFounders founders) {
+    /** @param flags the options as the operator has given them */
+    PeerAdmission(Identity identity, RestoredFounders founders, ReplicaOptions flags) {
+        this.flags = flags;
         this.identity = identity;
         this.founders = founders;
     }
@@ -38,7 +42,9 @@ final class PeerAdmission implements PeerRules {
 
     @Override
     public Optional<String> rejectionReason(PeerHello other) {
-        Optional<String> foreign = identity.rejectionReason(other).or(() -> founders.rejectionOf(other));
+        Optional<String> foreign = rejectionAsSecondFounder(other)
+                .or(() -> identity.rejectionReason(other))
+                .or(() -> founders.rejectionOf(other));
         if (foreign.isPresent()) {
             return foreign;
         }
@@ -66,6 +72,18 @@ final class PeerAdmission implements PeerRules {
             members.isAt(id, other.peerUrl());
         }
         return otherDisk;
+    }
+
+    /**
+     * A restore, a repair or a change of members gives ids that do not follow from the flags. A wiped node that starts
+     * with this node's flags has the ids that do, so only its URL shows which member it was.
+     */
+    private Optional<String> rejectionAsSecondFounder(PeerHello other) {
+        boolean hasIdsOfTheFlags =
+                other.clusterId() == flags.clusterId() && flags.others().containsKey(other.memberId());
+        boolean isMember = other.clusterId() == identity.options().clusterId()
+                && directory().isMember(other.memberId());
+        return hasIdsOfTheFlags && !isMember ? identity.disks().rejectionAtItsUrl(other) : Optional.empty();
     }
 
     @Override

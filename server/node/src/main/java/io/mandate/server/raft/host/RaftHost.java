@@ -130,7 +130,7 @@ public final class RaftHost implements AutoCloseable {
         this.options = identity.options();
         this.loop = new RelievedEventLoop();
         this.founders = new RestoredFounders(identity);
-        PeerAdmission admission = new PeerAdmission(identity, founders);
+        PeerAdmission admission = new PeerAdmission(identity, founders, given);
         this.transport = new PeerTransport(
                 identity.hello(versions, given.peerUrl(given.ownAddress())),
                 options.others(),

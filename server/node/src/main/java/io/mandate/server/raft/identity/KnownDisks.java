@@ -69,8 +69,7 @@ public final class KnownDisks {
         String member = Long.toHexString(other.memberId());
         String known = values.get(member);
         if (known != null && !known.equals(other.incarnation().toString())) {
-            return Optional.of(hadAnotherDisk(other.memberId()) + ": a node that lost its disk must not vote again;"
-                    + " start it with an empty --data-dir and --initial-cluster-state existing");
+            return Optional.of(rejectionAsWiped(other));
         }
         if (remember) {
             Map<String, String> next = new TreeMap<>(values);
@@ -89,6 +88,19 @@ public final class KnownDisks {
     /** Whether a member's disk is stored. */
     public synchronized boolean knows(long member) {
         return values.containsKey(Long.toHexString(member));
+    }
+
+    /** Returns the rejection of an unknown disk at a peer URL at which a member has had another one, under any id. */
+    public synchronized Optional<String> rejectionAtItsUrl(PeerHello other) {
+        boolean replacesAKnownDisk = values.containsValue(other.peerUrl())
+                && ClusterMember.isPeerUrl(other.peerUrl())
+                && !values.containsValue(other.incarnation().toString());
+        return replacesAKnownDisk ? Optional.of(rejectionAsWiped(other)) : Optional.empty();
+    }
+
+    private static String rejectionAsWiped(PeerHello other) {
+        return hadAnotherDisk(other.memberId()) + ": a node that lost its disk must not vote again;"
+                + " start it with an empty --data-dir and --initial-cluster-state existing";
     }
 
     /** How the rejection of a member's disk begins. The member recognizes it by that, so it is part of the protocol. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.identity.DurableProperties;
 import io.mandate.server.raft.identity.KnownDisks;
 import io.mandate.server.raft.transport.PeerHello;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of three members lose their disks, and begin the cluster again while the third is down. */
 @Tag("integration")
@@ -31,13 +34,22 @@ import org.junit.jupiter.api.io.TempDir;
 class WipedMajorityTest {
     private static final List<Long> WIPED = List.of(1L, 2L);
     private static final long SURVIVOR = 3;
+    private static final long CLUSTER_OF_THE_FLAGS = 77;
 
     @TempDir
     Path directory;
 
     /** Three members that have all accepted each other, and a key. */
     private TestCluster cluster() {
-        TestCluster cluster = new TestCluster(directory, 3, 1_000_000).startAll();
+        return cluster(CLUSTER_OF_THE_FLAGS);
+    }
+
+    private TestCluster cluster(long clusterId) {
+        TestCluster cluster = new TestCluster(directory, 3, 1_000_000);
+        for (long id = 1; id <= 3; id++) {
+            ReplicaOptions flags = cluster.options(id, false);
+            cluster.start(id, flags.in(clusterId, id, flags.peers()));
+        }
         cluster.put(0, "k", "precious");
         for (long id = 1; id <= 3; id++) {
             Path file = directory.resolve("member-" + id).resolve("members");
@@ -57,9 +69,11 @@ class WipedMajorityTest {
         }
     }
 
-    @Test
-    void theSecondStoreEndsWhenTheSurvivorReturnsAndStaysStoppedWithoutIt() {
-        try (TestCluster cluster = cluster()) {
+    /** A cluster that was restored, or has grown, has another id than its flags give to an empty disk. */
+    @ParameterizedTest
+    @ValueSource(longs = {CLUSTER_OF_THE_FLAGS, 78})
+    void theSecondStoreEndsWhenTheSurvivorReturnsAndStaysStoppedWithoutIt(long clusterId) {
+        try (TestCluster cluster = cluster(clusterId)) {
             List.of(1L, 2L, SURVIVOR).forEach(cluster::stop);
             WIPED.forEach(cluster::wipe);
             WIPED.forEach(id -> cluster.start(id, false));
@@ -94,7 +108,7 @@ class WipedMajorityTest {
             cluster.stop(SURVIVOR);
             Map<Long, Integer> refusals = new ConcurrentHashMap<>();
             PeerTransport stray = transports.create(
-                    new PeerHello(PeerVersions.SUPPORTED, 77, SURVIVOR, 1, UUID.randomUUID(), ""),
+                    new PeerHello(PeerVersions.SUPPORTED, CLUSTER_OF_THE_FLAGS, SURVIVOR, 1, UUID.randomUUID(), ""),
                     other -> {
                         refusals.merge(other.memberId(), 1, Integer::sum);
                         return Optional.of(KnownDisks.hadAnotherDisk(other.memberId()));
