@@ -116,7 +116,11 @@ public final class ClusterJoin {
     }
 
     private static MemberResponse ask(
-            EventLoopGroup loops, List<InetSocketAddress> others, ReplicaOptions options, byte[] request, long millisMax) {
+            EventLoopGroup loops,
+            List<InetSocketAddress> others,
+            ReplicaOptions options,
+            byte[] request,
+            long millisMax) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         long warningNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WARNING_MILLIS);
         boolean warned = false;

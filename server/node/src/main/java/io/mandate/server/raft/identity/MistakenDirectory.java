@@ -30,7 +30,7 @@ final class MistakenDirectory {
     private static final int NAMES_LOGGED_MAX = 5;
 
     /** What file systems and a node's earlier attempts leave in a directory that counts as empty. */
-    private static final String HARMLESS = 
+    private static final String HARMLESS =
             "lost\\+found|\\..*|lock|log|snapshots|self-signed-.*|.*-unfinished|" + RefusedDisk.FILE;
 
     private final ReplicaOptions node;

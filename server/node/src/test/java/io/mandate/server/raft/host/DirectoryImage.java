@@ -86,9 +86,11 @@ final class DirectoryImage {
         byte[] bytes = content(file);
         return Stream.concat(
                 Stream.of(new Damage(file, Kind.MISSING, 0)),
-                IntStream.range(0, bytes.length).boxed().flatMap(at -> Stream.of(Kind.FLIPPED, Kind.CUT, Kind.ZEROED)
-                        .filter(kind -> kind != Kind.ZEROED || bytes[at] != 0)
-                        .map(kind -> new Damage(file, kind, at))));
+                IntStream.range(0, bytes.length)
+                        .boxed()
+                        .flatMap(at -> Stream.of(Kind.FLIPPED, Kind.CUT, Kind.ZEROED)
+                                .filter(kind -> kind != Kind.ZEROED || bytes[at] != 0)
+                                .map(kind -> new Damage(file, kind, at))));
     }
 
     /** The content of the damaged file; empty if it is missing. */
@@ -119,8 +121,9 @@ final class DirectoryImage {
         }
         for (String name : names()) {
             Path file = directory.resolve(name);
-            if (!Files.isDirectory(file.getParent())) {
-                Files.createDirectories(file.getParent());
+            Path parent = Objects.requireNonNull(file.getParent());
+            if (!Files.isDirectory(parent)) {
+                Files.createDirectories(parent);
             }
             Files.write(file, content(name));
         }

@@ -114,9 +114,10 @@ class EveryDamageTest {
         images.put("crashed", quietImage());
         cluster.stop(MEMBER);
         images.put("stopped", DirectoryImage.of(member.dataDirectory()));
-        assertThat(images.values()).allSatisfy(image -> assertThat(image.names())
-                .filteredOn(name -> name.endsWith(".log"))
-                .hasSizeGreaterThanOrEqualTo(SEGMENTS));
+        assertThat(images.values())
+                .allSatisfy(image -> assertThat(image.names())
+                        .filteredOn(name -> name.endsWith(".log"))
+                        .hasSizeGreaterThanOrEqualTo(SEGMENTS));
     }
 
     private long segments() throws IOException {
@@ -127,9 +128,12 @@ class EveryDamageTest {
 
     /** The files of the running member, at a moment at which it has its snapshot and writes nothing. */
     private DirectoryImage quietImage() {
-        return eventually("files that do not change", this::imageBetweenTurns, image -> image.stream()
-                        .flatMap(files -> files.names().stream())
-                        .anyMatch(name -> name.startsWith("snapshots")))
+        return eventually(
+                        "files that do not change",
+                        this::imageBetweenTurns,
+                        image -> image.stream()
+                                .flatMap(files -> files.names().stream())
+                                .anyMatch(name -> name.startsWith("snapshots")))
                 .orElseThrow();
     }
 
@@ -250,7 +254,8 @@ class EveryDamageTest {
         assertThat(truth.entries()).containsAll(found.entries());
         assertThat(ballot.doubt())
                 .as("the doubt after the loss of %s", truth.last())
-                .matches(doubt -> doubt.term() >= truth.last().term() && doubt.index() >= truth.last().index());
+                .matches(doubt -> doubt.term() >= truth.last().term()
+                        && doubt.index() >= truth.last().index());
         return false;
     }
 

@@ -53,10 +53,15 @@ class WipedMajorityTest {
         cluster.put(0, "k", "precious");
         for (long id = 1; id <= 3; id++) {
             Path file = directory.resolve("member-" + id).resolve("members");
-            eventually("all connections of " + id, () -> DurableProperties.read(file).keySet(), keys -> {
-                long urls = keys.stream().filter(key -> key.endsWith(".url")).count();
-                return urls == 2 && keys.stream().noneMatch(key -> key.endsWith(".unanswered"));
-            });
+            eventually(
+                    "all connections of " + id,
+                    () -> DurableProperties.read(file).keySet(),
+                    keys -> {
+                        long urls = keys.stream()
+                                .filter(key -> key.endsWith(".url"))
+                                .count();
+                        return urls == 2 && keys.stream().noneMatch(key -> key.endsWith(".unanswered"));
+                    });
         }
         return cluster;
     }

@@ -28,11 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a repair does to the files, with a stand-in for the cluster's answer. */
 class DiskRepairTest {
-    private static final DamagedFileException DAMAGE = new DamagedFileException("log/segment is damaged");
     private static final List<String> FILES = List.of("identity", "members", "log", "snapshots");
 
     @TempDir
     Path root;
+
+    private static DamagedFileException damage() {
+        return new DamagedFileException("log/segment is damaged");
+    }
 
     private ReplicaOptions node(String directory, String... others) {
         Map<String, URI> urls = new TreeMap<>();
@@ -76,7 +79,7 @@ class DiskRepairTest {
     }
 
     private static void repair(ReplicaOptions node) throws IOException {
-        new DiskRepair(node, DAMAGE).run(agreeing(node.clusterId()));
+        new DiskRepair(node, damage()).run(agreeing(node.clusterId()));
         DiskRepair.finish(node.dataDirectory());
     }
 
@@ -84,12 +87,12 @@ class DiskRepairTest {
     void noFileChangesUnlessThisClusterHasAgreed() throws IOException {
         ReplicaOptions node = initialized(node("data", "n2", "n3"));
         Map<Path, String> before = contents(node.dataDirectory());
-        assertThatThrownBy(() -> new DiskRepair(node, DAMAGE).run(others -> {
+        assertThatThrownBy(() -> new DiskRepair(node, damage()).run(others -> {
                     throw new IdentityException("no leader");
                 }))
                 .isInstanceOf(DamagedFileException.class)
                 .hasMessageContainingAll("log/segment is damaged", "no leader", "--force-new-cluster");
-        assertThatThrownBy(() -> new DiskRepair(node, DAMAGE).run(agreeing(node.clusterId() + 1)))
+        assertThatThrownBy(() -> new DiskRepair(node, damage()).run(agreeing(node.clusterId() + 1)))
                 .hasMessageContaining("they belong to cluster");
         assertThat(contents(node.dataDirectory())).isEqualTo(before);
     }
@@ -98,7 +101,7 @@ class DiskRepairTest {
     void theMembersInTheFilesAreAskedAfterThoseInTheFlags() throws IOException {
         long cluster = initialized(node("data", "n2")).clusterId();
         List<String> asked = new ArrayList<>();
-        new DiskRepair(node("data", "n3"), DAMAGE).run(others -> {
+        new DiskRepair(node("data", "n3"), damage()).run(others -> {
             others.forEach(address -> asked.add(address.getHostString()));
             return new MemberResponse(cluster, Members.NONE);
         });
