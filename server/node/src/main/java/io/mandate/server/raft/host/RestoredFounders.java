@@ -129,6 +129,7 @@ final class RestoredFounders implements PeerListener {
         if (founder != null) {
             try {
                 identity.disks().rejectionOf(founder, true);
+                identity.disks().acceptedBy(member);
             } catch (UncheckedIOException failed) {
                 // The founder stays unknown, and so is judged again at its next connection.
                 LOG.warn("members-not-stored cause=\"{}\"", failed.getMessage());
