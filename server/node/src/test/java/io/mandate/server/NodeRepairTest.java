@@ -136,7 +136,7 @@ class NodeRepairTest {
 
     private static void flip(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        bytes[40] ^= 1;
+        bytes[20] ^= 1;
         Files.write(file, bytes);
     }
 

@@ -169,7 +169,7 @@ class NodeStartTest {
         Path log = directory.resolve("data/log/0000000000000001.log");
         byte[] whole = Files.readAllBytes(log);
         byte[] damaged = whole.clone();
-        damaged[40] ^= 1;
+        damaged[20] ^= 1;
         Files.write(log, damaged);
         assertStartFails(options().build(), DamagedLogException.class, log.toString());
         Files.write(log, whole);
