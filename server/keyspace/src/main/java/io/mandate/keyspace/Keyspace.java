@@ -248,9 +248,17 @@ public final class Keyspace {
         return state.alarms();
     }
 
-    /** The keys and values of all versions, and 100 bytes for each. The space quota limits it. */
+    /** The keys and values of all versions, and 100 bytes for each. */
     public long sizeBytes() {
         return state.sizeBytes();
+    }
+
+    /**
+     * What the space quota limits: {@link #sizeBytes} without the tombstones at the compacted revision. Those go only
+     * with the compaction of a later revision, which a store could never make if they kept it full.
+     */
+    public long sizeInQuotaBytes() {
+        return state.sizeBytes() - state.compactedTombstoneBytes();
     }
 
     /** As {@link #sizeBytes}, without superseded versions. */

@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param omitted not null if there were more than {@link #EVENTS_MAX} changes. {@code events} is then empty, and those
  *     who need the changes read them from history
  */
-public record Applied(Outcome outcome, List<Event> events, List<LeaseChange> leaseChanges, @Nullable Omitted omitted) {
+public record Applied(
+        Outcome outcome,
+        List<Event> events,
+        List<LeaseChange> leaseChanges,
+        @Nullable Omitted omitted) {
     /** The most events of one request: 2 MB of objects. */
     public static final int EVENTS_MAX = 10_000;
 
@@ -31,7 +35,6 @@ public record Applied(Outcome outcome, List<Event> events, List<LeaseChange> lea
      * @param putBytes the size of the keys and values that were put
      */
     public record Omitted(long putBytes) {}
-
 
     /** A lease started or ended. */
     public sealed interface LeaseChange {

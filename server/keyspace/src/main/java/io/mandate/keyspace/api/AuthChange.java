@@ -44,7 +44,10 @@ public record AuthChange(
 
     /** Whether users and roles take more memory afterwards. */
     public boolean adds() {
-        return kind == Kind.ADD_USER || kind == Kind.ADD_ROLE || kind == Kind.GRANT_ROLE || kind == Kind.GRANT_PERMISSION;
+        return kind == Kind.ADD_USER
+                || kind == Kind.ADD_ROLE
+                || kind == Kind.GRANT_ROLE
+                || kind == Kind.GRANT_PERMISSION;
     }
 
     @Override

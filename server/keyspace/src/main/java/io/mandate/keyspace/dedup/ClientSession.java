@@ -60,8 +60,8 @@ public final class ClientSession extends LongTable.Entry {
             this.sequence = sequence;
             this.stamp = stamp;
             long encodedBytes = OutcomeCodec.longSize(outcome);
-            boolean isLost =
-                    outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Refused.Reason.ANSWER_LOST;
+            boolean isLost = outcome instanceof Outcome.Refused refused
+                    && refused.reason() == Outcome.Refused.Reason.ANSWER_LOST;
             this.sizeBytes = isLost ? TOO_LARGE_BYTES : OVERHEAD_BYTES + encodedBytes;
             this.answerBytes = (int) Math.min(Integer.MAX_VALUE, AnswerSize.of(outcome));
             this.content = mayShare && encodedBytes > ENCODED_BYTES_MAX ? outcome : encode(outcome, encodedBytes);

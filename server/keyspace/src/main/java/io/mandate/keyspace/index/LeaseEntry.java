@@ -113,7 +113,7 @@ public final class LeaseEntry extends LongTable.Entry {
 
     /** Without the entries of the set, which are counted with their keys. */
     long heapBytes() {
-        return BYTES + (keys instanceof KeySet ? KEY_SET_BYTES : 0);
+        return (long) BYTES + (keys instanceof KeySet ? KEY_SET_BYTES : 0);
     }
 
     private static final class KeySet extends ConcurrentSkipListSet<byte[]> {

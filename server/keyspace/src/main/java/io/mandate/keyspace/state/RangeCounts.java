@@ -30,7 +30,7 @@ final class RangeCounts {
 
     private final State state;
     private final AtomicReferenceArray<Fact> facts = new AtomicReferenceArray<>(SLOTS);
-    private final AtomicInteger nextSlot = new AtomicInteger();
+    private final AtomicInteger longWalks = new AtomicInteger();
 
     RangeCounts(State state) {
         this.state = state;
@@ -55,10 +55,15 @@ final class RangeCounts {
                 && isUncut(revision)) {
             // A client's next fact replaces the one that it has used.
             facts.set(
-                    slot < 0 ? Math.floorMod(nextSlot.getAndIncrement(), SLOTS) : slot,
+                    slot < 0 ? Math.floorMod(longWalks.getAndIncrement(), SLOTS) : slot,
                     new Fact(rest, revision, count - outsideRest));
         }
         return count;
+    }
+
+    /** How many of the remembered counts were made key by key. Each took the next slot. */
+    int longWalks() {
+        return longWalks.get();
     }
 
     /** The slot of the narrowest range that includes {@code keys}, at the nearest revision; -1 if there is none. */

@@ -52,6 +52,7 @@ public final class State {
     private volatile long leaseClockNanos;
     private volatile @Nullable Recovery recovery;
     private volatile RevisionClock revisionClock = RevisionClock.INITIAL;
+    private volatile long compactedTombstoneBytes;
     private volatile long heapBytes;
     private long grants;
     private long keysHeapBytes;
@@ -89,6 +90,11 @@ public final class State {
 
     public long sizeInUseBytes() {
         return sizeInUseBytes;
+    }
+
+    /** The size of the tombstones that a compaction has left. */
+    public long compactedTombstoneBytes() {
+        return compactedTombstoneBytes;
     }
 
     public long heapBytes() {
@@ -250,9 +256,22 @@ public final class State {
 
     /** Updates the sizes for a version that the trimmer has removed, perhaps as the last of its key. */
     void removed(Version version, boolean withKey) {
+        countIfTombstone(version, -1);
         sizes(sizeBytes - version.sizeBytes(), sizeInUseBytes);
         keysHeapBytes -= version.heapBytes() + (withKey ? version.keyHeapBytes() : 0);
         publishHeapBytes();
+    }
+
+    /** Notes that a version has no older one any more. */
+    void becameOldest(Version version) {
+        countIfTombstone(version, 1);
+    }
+
+    private void countIfTombstone(Version oldest, int sign) {
+        if (oldest.isTombstone()) {
+            long bytes = compactedTombstoneBytes + sign * oldest.sizeBytes();
+            compactedTombstoneBytes = bytes;
+        }
     }
 
     private void publishHeapBytes() {
@@ -327,7 +346,7 @@ public final class State {
         sizes(sizeBytes + sign * version.sizeBytes(), sizeInUseBytes + sign * inUseBytes);
         // A key that exists has its tombstone counted in advance, so that no delete needs more than is counted. Until
         // then, its entry among the keys of a lease takes those bytes.
-        long created = (version.isTombstone() ? 0 : 1) - (replaced == null ? 0 : 1);
+        long created = (version.isTombstone() ? 0L : 1L) - (replaced == null ? 0L : 1L);
         long keyBytes = older == null ? version.keyHeapBytes() : 0;
         keysHeapBytes += sign * (version.heapBytes() + keyBytes + created * HeapBytes.TOMBSTONE);
     }

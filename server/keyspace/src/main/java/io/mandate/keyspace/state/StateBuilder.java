@@ -82,6 +82,9 @@ public final class StateBuilder {
     public void addVersion(Version version, boolean inHistory) {
         state.index.push(version);
         state.added(version);
+        if (version.older() == null) {
+            state.becameOldest(version);
+        }
         if (inHistory) {
             state.history.stage(version);
         }

@@ -60,6 +60,7 @@ public final class Trimmer {
         if (older != null) {
             state.index.cutOlder(version);
             state.removed(older, false);
+            state.becameOldest(version);
         }
         if (version.modRevision() < goal) {
             if (version.isTombstone() && state.index.forget(version)) {

@@ -72,7 +72,7 @@ public final class Quota implements StateMachineListener {
         long growth = requestBytes + (command instanceof TxnOperation operation ? beyondItsBytes(operation) : 0);
         long reserved = growth < RESERVED_BYTES_MIN ? 0 : growth;
         long coming = reserved == 0 ? admittedBytes.get() + growth : admittedBytes.addAndGet(reserved);
-        if (keyspace.sizeBytes() + coming > quotaBytes || exceedsMemory(keyspace, coming)) {
+        if (keyspace.sizeInQuotaBytes() + coming > quotaBytes || exceedsMemory(keyspace, coming)) {
             release(reserved);
             raiseAlarm(keyspace);
             return -1;
@@ -93,7 +93,7 @@ public final class Quota implements StateMachineListener {
      * all else, and the tombstones that a delete of the smallest keys would need, they may take half as much again.
      */
     private boolean exceedsMemory(Keyspace keyspace, long moreBytes) {
-        return keyspace.sizeBytes() + (long) LEASE_BYTES * keyspace.leaseCount() + moreBytes > shareBytes
+        return keyspace.sizeInQuotaBytes() + (long) LEASE_BYTES * keyspace.leaseCount() + moreBytes > shareBytes
                 || heapBytes(keyspace) + moreBytes > heapBytesMax;
     }
 

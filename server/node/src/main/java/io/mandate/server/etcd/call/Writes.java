@@ -43,7 +43,8 @@ public final class Writes {
 
     private CompletableFuture<Outcome> propose(
             Caller caller, Request request, long authVersion, BooleanSupplier abandoned, int attempt) {
-        Request authorised = new Request(request.command(), caller.own(request.id()), authVersion, request.answerBound());
+        Request authorised =
+                new Request(request.command(), caller.own(request.id()), authVersion, request.answerBound());
         int requestBytes = RequestCodec.size(authorised);
         long reserved = quota.admit(authorised, requestBytes);
         if (reserved < 0) {

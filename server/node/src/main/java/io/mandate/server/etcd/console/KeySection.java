@@ -61,15 +61,18 @@ final class KeySection implements Section {
 
     private void addEvents(KeyRange keys, View.Builder view) {
         Keyspace keyspace = replica.keyspace();
-        HistoryQuery query = new HistoryQuery(keys, true, true, false, replica.memory().answerBytesMax());
-        if (nextRevision != 0 && keyspace.history(nextRevision, query, EXAMINED_MAX) instanceof HistoryPage.Events page) {
+        HistoryQuery query =
+                new HistoryQuery(keys, true, true, false, replica.memory().answerBytesMax());
+        if (nextRevision != 0
+                && keyspace.history(nextRevision, query, EXAMINED_MAX) instanceof HistoryPage.Events page) {
             nextRevision = page.nextRevision();
             page.events().stream()
                     .skip(Math.max(0, page.events().size() - ROWS_MAX))
                     .forEach(event ->
                             view.addEvents(row(event.keyValue()).setDeleted(event.type() == Event.Type.DELETE)));
         } else {
-            view.setNotice(nextRevision == 0 ? "" : "Changes were compacted before they could be shown, or were too many.");
+            view.setNotice(
+                    nextRevision == 0 ? "" : "Changes were compacted before they could be shown, or were too many.");
             nextRevision = keyspace.revision() + 1;
         }
     }

@@ -68,8 +68,8 @@ final class BoundedAnswers {
         return room.reserve(bytes)
                 .thenCompose(reserved -> CompletableFuture.completedFuture(read)
                         .thenApplyAsync(this::readWithinBound, largeReads)
-                        .whenComplete(
-                                (again, failure) -> room.settle(caller, bytes, again == null ? 0 : AnswerSize.of(again))));
+                        .whenComplete((again, failure) ->
+                                room.settle(caller, bytes, again == null ? 0 : AnswerSize.of(again))));
     }
 
     private Outcome readWithinBound(LongFunction<Outcome> read) {

@@ -118,7 +118,7 @@ final class KeyspaceMachine {
                 install(keyspace); // the revision has leapt without events
             }
         }
-        overgrown = keyspace.sizeBytes() > dataBytesMax
+        overgrown = keyspace.sizeInQuotaBytes() > dataBytesMax
                 && requests.stream().anyMatch(request -> request.command().growsData());
         return outcomes;
     }
@@ -149,7 +149,7 @@ final class KeyspaceMachine {
      * Deletions and compactions alone never make it wait.
      */
     boolean mustTrimFirst() {
-        overgrown &= keyspace.sizeBytes() > dataBytesMax;
+        overgrown &= keyspace.sizeInQuotaBytes() > dataBytesMax;
         if (overgrown && keyspace.trimmedRevision() >= keyspace.compactedRevision()) {
             overgrown = false;
             memory.requireRoomFor(keyspace.sizeBytes(), groups);

@@ -39,7 +39,12 @@ final class Proposer {
     private final KnownLeader leader;
     private final LeaderCalls leaderCalls;
 
-    Proposer(GroupContext context, ProposalQueue queue, KeyspaceMachine machine, KnownLeader leader, LeaderCalls leaderCalls) {
+    Proposer(
+            GroupContext context,
+            ProposalQueue queue,
+            KeyspaceMachine machine,
+            KnownLeader leader,
+            LeaderCalls leaderCalls) {
         this.versions = context.versions();
         this.network = context.network();
         this.loop = context.loop();

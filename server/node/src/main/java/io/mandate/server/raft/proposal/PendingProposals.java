@@ -34,7 +34,9 @@ final class PendingProposals {
         this.answerBytesMax = answerBytesMax;
     }
 
-    /** What a request of an encoded size is counted as. The heaviest leaves room for others, unless its bytes do not. */
+    /**
+     * What a request of an encoded size is counted as. The heaviest leaves room for others, unless its bytes do not.
+     */
     int weightOf(Request request, int requestBytes) {
         long weight = requestBytes + ProposalWeight.of(request, answerBytesMax);
         return (int) Math.max(requestBytes, Math.min(weight, bytesMax / 2));

@@ -26,8 +26,8 @@ final class ProposalWeight {
         if (!(request.command() instanceof TxnOperation operation) || operation instanceof TxnOperation.Put) {
             return 0;
         }
-        ProposalWeight weight =
-                new ProposalWeight(Math.min(answerBytesMax, request.answerBound().bytes()) / AnswerSize.KEY_VALUE_BYTES);
+        ProposalWeight weight = new ProposalWeight(
+                Math.min(answerBytesMax, request.answerBound().bytes()) / AnswerSize.KEY_VALUE_BYTES);
         weight.add(operation);
         return weight.operations * OPERATION_BYTES + weight.keyValues * REFERENCE_BYTES;
     }
