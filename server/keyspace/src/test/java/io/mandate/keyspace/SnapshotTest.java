@@ -243,6 +243,7 @@ class SnapshotTest {
         assertThat(hash(a)).isEqualTo(hash(e));
         assertThat(a.hashKv(0)).isEqualTo(e.hashKv(0));
         assertThat(a.sizeInUseBytes()).isEqualTo(e.sizeInUseBytes());
+        assertThat(a.sizeInQuotaBytes()).isBetween(a.sizeInUseBytes(), a.sizeBytes());
         assertThat(actual.everything()).isEqualTo(expected.everything());
         assertThat(actual.eventsFrom(e.compactedRevision())).isEqualTo(expected.eventsFrom(e.compactedRevision()));
         assertThat(a.leases()).containsExactlyInAnyOrderElementsOf(e.leases());

@@ -1,12 +1,14 @@
 package io.mandate.server.etcd;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.loop.Stall;
+import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.Replica.LeaderCall;
@@ -77,7 +79,9 @@ final class MemoryReplica implements Replica {
     }
 
     synchronized Outcome apply(Request request) {
-        Applied applied = keyspace.apply(++index, TERM, request);
+        AnswerLimits limits = AnswerLimits.of(memory, 1, EtcdApiFixture.REQUEST_BYTES_MAX);
+        AnswerRules rules = new AnswerRules(limits.writeBytesMax(), limits.keptBytesMax(), true, true);
+        Applied applied = keyspace.apply(++index, TERM, request, rules);
         listeners.forEach(listener -> listener.applied(TERM, List.of(applied)));
         return applied.outcome();
     }

@@ -4,17 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.AnswerRules;
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.StateMachineListener;
 import io.mandate.server.raft.proposal.TestBatches;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KeyspaceMachineTest {
@@ -46,7 +51,11 @@ class KeyspaceMachineTest {
     }
 
     private void compact() {
-        machine.apply(7, 1, List.of(Request.of(new Command.Compact(machine.keyspace().revision()))), AnswerRules.local(0, false));
+        machine.apply(
+                7,
+                1,
+                List.of(Request.of(new Command.Compact(machine.keyspace().revision()))),
+                AnswerRules.local(0, false));
     }
 
     @Test
@@ -101,5 +110,28 @@ class KeyspaceMachineTest {
         machine.apply(7, 1, puts("a"), AnswerRules.UNLIMITED);
         machine.install(new Keyspace(KeyspaceLimits.DEFAULT));
         assertThat(notified).containsExactly("1 in term 1", "restored at revision 1");
+    }
+
+    @Test
+    void theEventsOfAnEntryDoNotPileUp() {
+        List<TxnOperation> puts = IntStream.range(0, Applied.EVENTS_MAX / 2)
+                .<TxnOperation>mapToObj(number -> TxnOperation.Put.of(Bytes.utf8("k" + number), Bytes.EMPTY))
+                .toList();
+        Request many = Request.of(new TxnOperation.Txn(List.of(), puts, List.of()));
+
+        machine.apply(7, 1, Collections.nCopies(5, many), AnswerRules.UNLIMITED);
+
+        assertThat(notified).containsExactly("2 in term 1", "2 in term 1");
+    }
+
+    @Test
+    void theAnswersOfAnEntryWithoutBoundsDoNotPileUp() {
+        Bytes value = Bytes.owning(new byte[9_000]);
+        Request put = Request.of(new TxnOperation.Put(Bytes.ZERO, value, 0, true, false, false));
+
+        List<Outcome> outcomes = machine.apply(7, 1, Collections.nCopies(512, put), AnswerRules.local(10_000, true));
+
+        assertThat(outcomes.stream().mapToLong(AnswerSize::of).sum()).isBetween(10_000L, 100_000L);
+        assertThat(outcomes.get(511)).isEqualTo(new Outcome.Refused(513, Outcome.Refused.Reason.ANSWER_LOST));
     }
 }

@@ -30,8 +30,8 @@ class ProposalQueueTest {
     private static final int VERSION = PeerVersions.SUPPORTED.highest();
 
     private final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
-    private final ProposalQueue queue =
-            new ProposalQueue(new RaftSettings(1, 100, 300, 1_000, REQUEST_BYTES_MAX), TestBatches.MEMORY, System::nanoTime);
+    private final ProposalQueue queue = new ProposalQueue(
+            new RaftSettings(1, 100, 300, 1_000, REQUEST_BYTES_MAX), TestBatches.MEMORY, System::nanoTime);
 
     private CompletableFuture<Outcome> propose(Request request) {
         return queue.propose(request, RequestCodec.size(request));
