@@ -9,11 +9,6 @@ import io.mandate.cli.support.Fields;
 import io.mandate.cli.support.Output;
 import io.mandate.cli.support.Progress;
 import io.mandate.cli.support.SettingException;
-import io.mandate.etcdapi.DeleteRangeRequest;
-import io.mandate.etcdapi.KVGrpc;
-import io.mandate.etcdapi.RangeRequest;
-import io.mandate.etcdapi.RangeResponse;
-import io.mandate.etcdapi.ResponseHeader;
 import io.mandate.store.etcd.EtcdOptions;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +29,8 @@ import picocli.CommandLine.Spec;
             "",
             "An address can have certificates and a user, as in "
                     + "https://a:2379,b:2379?cacert=FILE&cert=FILE&key=FILE&user=NAME&password-file=FILE.",
-            "Revisions, history and users are not copied."
+            "Revisions, history and users are not copied. A Mandate's revision is raised above the source's, so "
+                    + "fencing tokens go on growing there."
         },
         mixinStandardHelpOptions = true)
 public final class CopyCommand implements Callable<Integer> {
@@ -61,7 +57,7 @@ public final class CopyCommand implements Callable<Integer> {
     @Option(names = "--prefix", paramLabel = "KEY", description = "Only the keys that start so.")
     private String prefix = "";
 
-    @Option(names = "--overwrite", description = "Delete those keys at the destination first; else it must have none.")
+    @Option(names = "--overwrite", description = "Replace those keys at the destination; else it must have none.")
     private boolean overwrite;
 
     @Option(
@@ -76,44 +72,30 @@ public final class CopyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Keys.WireRange keys = Keys.range(prefix, true);
-        RangeRequest count = RangeRequest.newBuilder()
-                .setKey(keys.key())
-                .setRangeEnd(keys.rangeEnd())
-                .setCountOnly(true)
-                .build();
-        try (StoreClient source = connect("--from", from, fromGroup);
-                StoreClient destination = connect("--to", to, toGroup)) {
-            RangeResponse offered = source.read(KVGrpc.getRangeMethod(), count);
-            ResponseHeader origin = offered.getHeader();
-            RangeResponse present = destination.read(KVGrpc.getRangeMethod(), count);
-            if (origin.getClusterId() == present.getHeader().getClusterId() && fromGroup == toGroup) {
-                throw new SettingException("--from and --to have the same cluster id: if they are two stores,"
-                        + " found one with another --initial-cluster-token");
-            }
-            if (present.getCount() > 0 && offered.getCount() == 0) {
-                throw new SettingException(
-                        "--from has no such keys, and --to has " + present.getCount() + ": are they swapped?");
-            }
-            if (present.getCount() > 0 && !overwrite) {
-                throw new SettingException(
-                        "--to has " + present.getCount() + " such keys already: --overwrite deletes them");
-            }
-            if (present.getCount() > 0) {
-                destination.write(
-                        KVGrpc.getDeleteRangeMethod(),
-                        DeleteRangeRequest.newBuilder()
-                                .setKey(keys.key())
-                                .setRangeEnd(keys.rangeEnd())
-                                .build());
-            }
-            if (present.getHeader().getRevision() < origin.getRevision()) {
-                notice("the destination's revisions, and so its fencing tokens, are below the source's. Before"
-                        + " elections move, see 'Moving from etcd' in docs/server/backup.md");
-            }
-            CopyWriter writer = new CopyWriter(source, destination, leases);
-            new KeyspaceCopy(source, keys, writer, this::notice)
+        try (StoreClient fromClient = connect("--from", from, fromGroup);
+                StoreClient toClient = connect("--to", to, toGroup)) {
+            CopiedStore source = new CopiedStore("--from", fromClient, keys);
+            CopiedStore destination = new CopiedStore("--to", toClient, keys);
+            requireIntended(source, destination);
+            CopyWriter writer = new CopyWriter(destination, new CopiedLeases(source, destination, leases));
+            new KeyspaceCopy(source, writer, leases, this::notice)
                     .run(new Progress(spec.commandLine().getErr()), revision -> level(revision, writer));
             return ExitCode.OK;
+        }
+    }
+
+    private void requireIntended(CopiedStore source, CopiedStore destination) {
+        long offered = source.count();
+        long present = destination.count();
+        if (source.clusterId() == destination.clusterId() && fromGroup == toGroup) {
+            throw new SettingException("--from and --to have the same cluster id: if they are two stores,"
+                    + " found one with another --initial-cluster-token");
+        }
+        if (present > 0 && offered == 0) {
+            throw new SettingException("--from has no such keys, and --to has " + present + ": are they swapped?");
+        }
+        if (present > 0 && !overwrite) {
+            throw new SettingException("--to has " + present + " such keys already: --overwrite deletes them");
         }
     }
 

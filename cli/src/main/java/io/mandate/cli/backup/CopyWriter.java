@@ -1,6 +1,10 @@
 package io.mandate.cli.backup;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.mandate.cli.client.Keys;
 import io.mandate.cli.client.StoreClient;
 import io.mandate.cli.support.Fields;
 import io.mandate.election.store.StoreException;
@@ -8,124 +12,211 @@ import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.Event;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;
-import io.mandate.etcdapi.LeaseGrantRequest;
-import io.mandate.etcdapi.LeaseGrpc;
-import io.mandate.etcdapi.LeaseKeepAliveRequest;
-import io.mandate.etcdapi.LeaseTimeToLiveRequest;
 import io.mandate.etcdapi.PutRequest;
+import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RequestOp;
+import io.mandate.etcdapi.ResponseHeader;
 import io.mandate.etcdapi.TxnRequest;
-import java.util.HashMap;
+import io.mandate.etcdapi.TxnResponse;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 
 /**
- * Writes the changes of a copy, in transactions within etcd's default limits. A write whose outcome is unknown ends the
- * copy: if it were repeated, the first one could still overwrite a later change. Confined to one thread.
+ * Does all that a copy does at its destination. A failure there ends the copy with a {@link StoreException}, also a
+ * write whose outcome is unknown: if it were repeated, the first one could still overwrite a later change.
+ * Confined to one thread.
  */
 final class CopyWriter {
+    /** Within etcd's default limits. A transaction that the destination finds too large is split. */
     private static final int OPERATIONS_MAX = 128;
+
     private static final int BYTES_MAX = 1 << 20;
+    private static final int KEY_BYTES_SHOWN = 200;
 
-    private final StoreClient source;
-    private final StoreClient destination;
-    private final boolean withLeases;
+    private static final Metadata.Key<String> REVISION_ABOVE =
+            Metadata.Key.of("mandate-revision-above", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** When each copied lease is renewed next, if the source still has it. */
-    private final Map<Long, Long> renewalNanos = new HashMap<>();
-
+    private final CopiedStore destination;
+    private final DestinationCheck check;
+    private final CopiedLeases leases;
     private long written;
     private long leftOut;
 
-    CopyWriter(StoreClient source, StoreClient destination, boolean withLeases) {
-        this.source = source;
+    CopyWriter(CopiedStore destination, CopiedLeases leases) {
         this.destination = destination;
-        this.withLeases = withLeases;
+        this.check = new DestinationCheck(destination);
+        this.leases = leases;
+    }
+
+    static Event put(KeyValue kv) {
+        return Event.newBuilder().setKv(kv).build();
+    }
+
+    /** Must be called before the first write. */
+    void begin() {
+        destination.orEnd(check::begin);
+    }
+
+    /** Throws if another client has changed the copied keys. */
+    void requireUnchanged() {
+        destination.orEnd(() -> check.requireUnchanged(leases::renew));
+    }
+
+    /** Makes a part of the range equal to what the source has there. */
+    void reconcile(Keys.WireRange part, List<KeyValue> wanted) {
+        Map<ByteString, KeyValue> missing = new LinkedHashMap<>();
+        wanted.forEach(kv -> missing.put(kv.getKey(), kv));
+        destination.orEnd(() -> destination.forEachPage(part, CopiedStore.PAGE_KEYS_FEW, false, (page, covered) -> {
+            List<Event> surplus = new ArrayList<>();
+            for (KeyValue present : page.getKvsList()) {
+                KeyValue kv = missing.get(present.getKey());
+                if (kv == null) {
+                    surplus.add(Event.newBuilder()
+                            .setType(Event.EventType.DELETE)
+                            .setKv(KeyValue.newBuilder().setKey(present.getKey()))
+                            .build());
+                } else if (kv.getLease() == 0 && present.getLease() == 0 && kv.getValue().equals(present.getValue())) {
+                    missing.remove(kv.getKey());
+                }
+            }
+            write(surplus);
+        }));
+        write(missing.values().stream().map(CopyWriter::put).toList());
     }
 
     /** Writes the last change of each key, and renews the leases that are due. */
     void write(List<Event> events) {
         Map<ByteString, Event> last = new LinkedHashMap<>();
         events.forEach(event -> last.put(event.getKv().getKey(), event));
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        List<RequestOp> batch = new ArrayList<>();
         int bytes = 0;
         for (Event event : last.values()) {
-            if (txn.getSuccessCount() == OPERATIONS_MAX || bytes + event.getSerializedSize() > BYTES_MAX) {
-                flush(txn);
+            if (batch.size() == OPERATIONS_MAX || bytes + event.getSerializedSize() > BYTES_MAX) {
+                flush(batch);
                 bytes = 0;
             }
-            txn.addSuccess(operation(event));
+            batch.add(operation(event));
             bytes += event.getSerializedSize();
         }
-        flush(txn);
+        flush(batch);
     }
 
-    private void flush(TxnRequest.Builder txn) {
-        if (txn.getSuccessCount() > 0) {
-            destination.write(KVGrpc.getTxnMethod(), txn.build());
-            txn.clear();
+    private void flush(List<RequestOp> batch) {
+        if (!batch.isEmpty()) {
+            destination.orEnd(() -> sendOrSplit(batch));
+            batch.clear();
         }
-        long nowNanos = System.nanoTime();
-        renewalNanos.entrySet().stream()
-                .filter(lease -> nowNanos - lease.getValue() >= 0)
-                .map(Map.Entry::getKey)
-                .toList()
-                .forEach(this::mirror);
+        leases.renew();
     }
 
     /** A key that is left out is deleted: it may have been copied before it got its lease. */
-    private RequestOp.Builder operation(Event event) {
+    private RequestOp operation(Event event) {
         KeyValue kv = event.getKv();
-        boolean copied = kv.getLease() == 0
-                || (withLeases && (renewalNanos.containsKey(kv.getLease()) || mirror(kv.getLease())));
+        boolean copied = kv.getLease() == 0 || leases.copy(kv.getLease());
         written += copied ? 1 : 0;
         leftOut += copied ? 0 : 1;
-        return copied && event.getType() == Event.EventType.PUT
-                ? RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder()
+        RequestOp.Builder operation = RequestOp.newBuilder();
+        return (copied && event.getType() == Event.EventType.PUT
+                        ? operation.setRequestPut(PutRequest.newBuilder()
                                 .setKey(kv.getKey())
                                 .setValue(kv.getValue())
                                 .setLease(kv.getLease()))
-                : RequestOp.newBuilder()
-                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(kv.getKey()));
+                        : operation.setRequestDeleteRange(
+                                DeleteRangeRequest.newBuilder().setKey(kv.getKey())))
+                .build();
+    }
+
+    private static ByteString keyOf(RequestOp operation) {
+        return operation.hasRequestPut()
+                ? operation.getRequestPut().getKey()
+                : operation.getRequestDeleteRange().getKey();
+    }
+
+    private void sendOrSplit(List<RequestOp> batch) {
+        try {
+            send(batch);
+        } catch (StatusRuntimeException refused) {
+            if (!isTooLarge(refused.getStatus())) {
+                throw refused;
+            }
+            if (batch.size() == 1) {
+                ByteString key = keyOf(batch.get(0));
+                throw destination.failed(
+                        refused.getStatus(),
+                        "The key '"
+                                + key.substring(0, Math.min(key.size(), KEY_BYTES_SHOWN)).toStringUtf8()
+                                + "' has " + batch.get(0).getRequestPut().getSerializedSize() + " bytes with its"
+                                + " value: start the destination with a larger --max-request-bytes, and "
+                                + CopiedStore.BEGIN_AGAIN);
+            }
+            sendOrSplit(batch.subList(0, batch.size() / 2));
+            sendOrSplit(batch.subList(batch.size() / 2, batch.size()));
+        }
+    }
+
+    /** By the store's limits or by gRPC's. Such a request had no effect. */
+    private static boolean isTooLarge(Status status) {
+        String text = String.valueOf(status.getDescription());
+        return status.getCode() == Status.Code.INVALID_ARGUMENT
+                ? text.contains("too large") || text.contains("too many operations")
+                : status.getCode() == Status.Code.RESOURCE_EXHAUSTED && text.contains("message");
+    }
+
+    /** One put is sent as such: in a transaction, a value at the limit of both stores would be over it. */
+    private void send(List<RequestOp> batch) {
+        List<KeyValue> previous = versionsOf(batch);
+        StoreClient client = destination.client();
+        ResponseHeader header = batch.size() == 1 && batch.get(0).hasRequestPut()
+                ? client.write(KVGrpc.getPutMethod(), batch.get(0).getRequestPut())
+                        .getHeader()
+                : client.write(
+                                KVGrpc.getTxnMethod(),
+                                TxnRequest.newBuilder().addAllSuccess(batch).build())
+                        .getHeader();
+        destination.requireSameStore(header);
+        previous.forEach(check::replaced);
+        batch.stream().filter(RequestOp::hasRequestPut).forEach(put -> check.put(keyOf(put), header.getRevision()));
+        if (!previous.isEmpty() || batch.stream().anyMatch(RequestOp::hasRequestPut)) {
+            check.made(header.getRevision());
+        }
+    }
+
+    /** Without their values, which {@code prev_kv} would send along. */
+    private List<KeyValue> versionsOf(List<RequestOp> batch) {
+        TxnRequest.Builder reads = TxnRequest.newBuilder();
+        batch.forEach(operation -> reads.addSuccessBuilder()
+                .setRequestRange(
+                        RangeRequest.newBuilder().setKey(keyOf(operation)).setKeysOnly(true)));
+        TxnResponse found = destination.client().read(KVGrpc.getTxnMethod(), reads.build());
+        destination.requireSameStore(found.getHeader());
+        return found.getResponsesList().stream()
+                .flatMap(response -> response.getResponseRange().getKvsList().stream())
+                .toList();
     }
 
     /**
-     * Grants or renews a lease under its id, so that its holder can go on with it; false if the source no longer has
-     * it.
+     * Gets the destination's revision, and so its fencing tokens, above one of the source. Returns what the user must
+     * do if it cannot. An etcd ignores the request.
      */
-    private boolean mirror(long leaseId) {
-        boolean known = renewalNanos.remove(leaseId) != null;
-        long ttlSeconds = source.read(
-                        LeaseGrpc.getLeaseTimeToLiveMethod(),
-                        LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build())
-                .getGrantedTTL();
-        if (ttlSeconds <= 0) {
-            return false;
-        }
-        if (destination
-                        .read(
-                                StoreClient.RENEWAL,
-                                LeaseKeepAliveRequest.newBuilder()
-                                        .setID(leaseId)
-                                        .build())
-                        .getTTL()
-                <= 0) {
-            if (known) {
-                throw new StoreException("lease " + Long.toHexString(leaseId)
-                        + " has ended at the destination only, with its keys: begin again with --overwrite");
+    Optional<String> raiseAbove(long revision) {
+        Metadata metadata = new Metadata();
+        metadata.put(REVISION_ABOVE, Long.toString(revision));
+        try {
+            if (destination.revision() > revision) {
+                return Optional.empty();
             }
-            destination.write(
-                    LeaseGrpc.getLeaseGrantMethod(),
-                    LeaseGrantRequest.newBuilder()
-                            .setID(leaseId)
-                            .setTTL(ttlSeconds)
-                            .build());
+            destination.client().read(KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance(), metadata);
+            return destination.revision() >= revision
+                    ? Optional.empty()
+                    : Optional.of("upgrade it if it is a Mandate; if it is an etcd, restore it with 'etcdutl snapshot"
+                            + " restore --mark-compacted --bump-revision N', where N is the last level revision");
+        } catch (StatusRuntimeException refused) {
+            return Optional.of("it refuses to raise them (" + refused.getStatus().getDescription()
+                    + "). That needs the role root and all members; then " + CopiedStore.BEGIN_AGAIN);
         }
-        renewalNanos.put(leaseId, System.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds) / 3);
-        return true;
     }
 
     Fields addCounts(Fields result) {

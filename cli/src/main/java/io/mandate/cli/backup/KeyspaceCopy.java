@@ -1,199 +1,203 @@
 package io.mandate.cli.backup;
 
-import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
-import io.grpc.ClientInterceptors;
+import io.grpc.Channel;
 import io.grpc.Status;
-import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.BlockingClientCall;
-import io.grpc.stub.ClientCalls;
-import io.mandate.cli.client.Keys;
 import io.mandate.cli.client.MemberFailure;
 import io.mandate.cli.client.ResumingWatch;
-import io.mandate.cli.client.StoreClient;
 import io.mandate.cli.support.Progress;
 import io.mandate.etcdapi.Event;
-import io.mandate.etcdapi.KVGrpc;
+import io.mandate.etcdapi.KeyValue;
 import io.mandate.etcdapi.RangeRequest;
-import io.mandate.etcdapi.RangeResponse;
-import io.mandate.etcdapi.WatchCreateRequest;
-import io.mandate.etcdapi.WatchGrpc;
-import io.mandate.etcdapi.WatchProgressRequest;
-import io.mandate.etcdapi.WatchRequest;
-import io.mandate.etcdapi.WatchResponse;
-import io.mandate.store.etcd.EtcdSecurity;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range at one revision, page by page, and watches it from there. The copy is level when it has reached a
- * revision that the source had after the last time; progress notifications show that also while other keys change.
- * Confined to one thread.
+ * Watches the source, compares the two stores page by page while it writes the watch's changes, and then goes on with
+ * those alone. The pages are of different revisions, but each later change follows, so the stores are equal once the
+ * watch has passed the last page's. The copy is level when it has reached a revision that the source had after the last
+ * time. Whenever the watch ends, all begins again, and only differences are written. Confined to one thread.
  */
 final class KeyspaceCopy {
-    /** At most 150 MB. */
-    private static final int PAGE_KEYS = 100;
-
     private static final long ROUND_MILLIS = 500;
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
-    private static final WatchRequest PROGRESS = WatchRequest.newBuilder()
-            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-            .build();
+    private static final long BETWEEN_PAGES_MILLIS = 1;
 
-    private final StoreClient source;
-    private final Keys.WireRange keys;
+    /** No store has a lower limit for requests. */
+    private static final int ALWAYS_FITTING_BYTES = 256;
+
+    private final CopiedStore source;
     private final CopyWriter writer;
+    private final boolean withLeases;
     private final Consumer<String> notices;
 
-    /** Up to this revision of the source everything is written. */
-    private long reached;
+    /** The latest change that was copied. */
+    private @Nullable Event witness;
 
+    private KeyValue largest = KeyValue.getDefaultInstance();
+    private long keysRead;
     private long lastLevel;
+    private String lastAdvice = "";
 
-    KeyspaceCopy(StoreClient source, Keys.WireRange keys, CopyWriter writer, Consumer<String> notices) {
+    KeyspaceCopy(CopiedStore source, CopyWriter writer, boolean withLeases, Consumer<String> notices) {
         this.source = source;
-        this.keys = keys;
         this.writer = writer;
+        this.withLeases = withLeases;
         this.notices = notices;
     }
 
     /**
      * Copies the range, and then its changes.
      *
-     * @param progress shows the first part, and is closed after it
+     * @param progress shows how far the keys have been read
      * @param level gets the revision whenever the copy is level with a new one, and returns whether to go on
      */
     void run(Progress progress, LongPredicate level) throws InterruptedException {
         try (progress) {
-            copyRange(progress);
-        }
-        while (true) {
-            BlockingClientCall<WatchRequest, WatchResponse> watch = ClientCalls.blockingBidiStreamingCall(
-                    ClientInterceptors.intercept(
-                            source.awaitAble(true, notices).channel(), StoreClient.requiringLeader()),
-                    WatchGrpc.getWatchMethod(),
-                    CallOptions.DEFAULT);
-            try {
-                follow(watch, level);
-                return;
-            } catch (StatusException broken) {
-                if (!ResumingWatch.isWorthResuming(broken.getStatus())
-                        && broken.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
-                    throw broken.getStatus().asRuntimeException();
-                }
-                notices.accept(
-                        "copy interrupted after revision " + reached + ": " + MemberFailure.words(broken.getStatus()));
+            source.orEnd(() -> findLargest(progress));
+            writer.begin();
+            while (!attempt(progress, level)) {
                 TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
-            } finally {
-                watch.cancel("the copy has left this member", null);
             }
+        } catch (CancellationException interrupted) {
+            throw new InterruptedException();
         }
     }
 
-    private void copyRange(Progress progress) {
-        long copied = 0;
-        RangeRequest.Builder next = RangeRequest.newBuilder()
-                .setKey(keys.key())
-                .setRangeEnd(keys.rangeEnd())
-                .setLimit(PAGE_KEYS);
-        RangeResponse page;
-        do {
-            page = source.read(
-                    KVGrpc.getRangeMethod(), next.setRevision(reached).build());
-            reached = reached == 0 ? page.getHeader().getRevision() : reached;
-            writer.write(page.getKvsList().stream()
-                    .map(kv -> Event.newBuilder().setKv(kv).build())
-                    .toList());
-            page.getKvsList().forEach(kv -> next.setKey(kv.getKey().concat(ZERO)));
-            // A page counts the keys from its first one on.
-            progress.count("copying", copied + page.getKvsCount(), copied + page.getCount(), "keys");
-            copied += page.getKvsCount();
-        } while (page.getMore());
+    private void findLargest(Progress progress) {
+        keysRead = 0;
+        source.forEachPage(source.keys(), CopiedStore.PAGE_KEYS_FEW, false, (page, covered) -> {
+            for (KeyValue kv : page.getKvsList()) {
+                if ((withLeases || kv.getLease() == 0) && bytes(kv) > bytes(largest)) {
+                    largest = kv;
+                }
+            }
+            show(progress, "checking", page.getKvsCount(), page.getCount());
+        });
     }
 
-    private void follow(BlockingClientCall<WatchRequest, WatchResponse> watch, LongPredicate level)
-            throws InterruptedException, StatusException {
-        // From a revision that exists: a watcher of a future one gets no progress.
-        watch.write(WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder()
-                        .setKey(keys.key())
-                        .setRangeEnd(keys.rangeEnd())
-                        .setStartRevision(reached))
-                .build());
+    private static long bytes(KeyValue kv) {
+        return (long) kv.getKey().size() + kv.getValue().size();
+    }
+
+    /** A page counts the keys from its first one on. */
+    private void show(Progress progress, String step, long keysOfPage, long keysFromPageOn) {
+        progress.count(step, keysRead + keysOfPage, keysRead + keysFromPageOn, "keys");
+        keysRead += keysOfPage;
+    }
+
+    /** Returns false if the source has failed in a way that passes. */
+    private boolean attempt(Progress progress, LongPredicate level) {
+        Status failure;
+        try {
+            Channel member = source.client().awaitAble(true, notices).channel();
+            try (SourceWatch watch = new SourceWatch(source, member, source.revision())) {
+                watch.start();
+                compare(watch, progress);
+                follow(watch, level);
+                return true;
+            }
+        } catch (SourceFailure failed) {
+            failure = failed.status();
+        } catch (StatusRuntimeException failed) {
+            failure = failed.getStatus();
+        }
+        if (!ResumingWatch.isWorthResuming(failure) && failure.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+            throw source.failed(failure);
+        }
+        progress.clear();
+        notices.accept("copy interrupted, all keys will be compared again: " + MemberFailure.words(failure));
+        return false;
+    }
+
+    private void compare(SourceWatch watch, Progress progress) {
+        requireSameHistory();
+        writer.requireUnchanged();
+        if (bytes(largest) > ALWAYS_FITTING_BYTES) {
+            // It goes first, so that a destination that cannot take it refuses before anything has changed there.
+            writer.write(List.of(CopyWriter.put(largest)));
+            largest = KeyValue.getDefaultInstance();
+        }
+        raiseAbove(watch.reached());
+        keysRead = 0;
+        source.forEachPage(source.keys(), CopiedStore.PAGE_KEYS_MANY, false, (page, covered) -> {
+            requireSameHistory();
+            page.getKvsList().forEach(kv -> witness(CopyWriter.put(kv)));
+            writer.reconcile(covered, page.getKvsList());
+            write(watch.take(BETWEEN_PAGES_MILLIS));
+            show(progress, "copying", page.getKvsCount(), page.getCount());
+        });
+        progress.clear();
+    }
+
+    private void follow(SourceWatch watch, LongPredicate level) {
         while (true) {
-            long goal = sourceRevision();
+            long goal = source.revision();
             do {
-                watch.write(PROGRESS);
-                takeForOneRound(watch);
-            } while (reached < goal);
-            if (reached > lastLevel && !level.test(reached)) {
+                watch.requestProgress();
+                write(watch.take(ROUND_MILLIS));
+            } while (watch.reached() < goal);
+            boolean isNew = watch.reached() > lastLevel;
+            if (isNew) {
+                requireSameHistory();
+                raiseAbove(watch.reached());
+            }
+            writer.requireUnchanged();
+            if (isNew && !level.test(watch.reached())) {
                 return;
             }
-            lastLevel = reached;
+            lastLevel = watch.reached();
         }
     }
 
-    private long sourceRevision() throws StatusException {
-        try {
-            return source.read(
-                            KVGrpc.getRangeMethod(),
-                            RangeRequest.newBuilder()
-                                    .setKey(keys.key())
-                                    .setCountOnly(true)
-                                    .build())
-                    .getHeader()
-                    .getRevision();
-        } catch (StatusRuntimeException failed) {
-            throw failed.getStatus().asException();
-        }
-    }
-
-    private void takeForOneRound(BlockingClientCall<WatchRequest, WatchResponse> watch)
-            throws InterruptedException, StatusException {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ROUND_MILLIS);
-        List<Event> events = new ArrayList<>();
-        long received = reached;
-        try {
-            while (System.nanoTime() - endNanos < 0 && events.size() < 10 * PAGE_KEYS) {
-                received = Math.max(
-                        received, take(watch.read(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS), events));
-            }
-        } catch (TimeoutException roundIsOver) {
-            // nothing more has changed
+    private void write(List<Event> events) {
+        if (!events.isEmpty()) {
+            requireSameHistory();
+            events.forEach(this::witness);
         }
         writer.write(events);
-
-        reached = received;
     }
 
-    /** Adds the new events of a response; returns the revision up to which all have come. */
-    private long take(@Nullable WatchResponse response, List<Event> events) throws StatusException {
-        if (response == null || (response.getCanceled() && EtcdSecurity.isTokenRefused(response.getCancelReason()))) {
-            throw Status.UNAVAILABLE
-                    .withDescription("the source ended the watch")
-                    .asException();
+    private void witness(Event event) {
+        if (witness == null || event.getKv().getModRevision() >= witness.getKv().getModRevision()) {
+            witness = event;
         }
-        if (response.getCanceled()) {
-            throw Status.FAILED_PRECONDITION
-                    .withDescription(
-                            response.getCompactRevision() == 0
-                                    ? response.getCancelReason()
-                                    : "the source has compacted changes that were not copied: begin again"
-                                            + " with --overwrite")
-                    .asException();
+    }
+
+    /**
+     * A restored etcd can have the cluster id of before and a later revision, also behind a proxy that keeps the watch
+     * open. But its history lacks the latest change that was copied.
+     */
+    private void requireSameHistory() {
+        Event change = witness;
+        if (change == null) {
+            return;
         }
-        if (response.getEventsCount() == 0) {
-            return response.getCreated() ? reached : response.getHeader().getRevision();
+        KeyValue kv = change.getKv();
+        try {
+            List<KeyValue> then = source.range(
+                            RangeRequest.newBuilder().setKey(kv.getKey()).setRevision(kv.getModRevision()))
+                    .getKvsList();
+            if (!then.equals(change.getType() == Event.EventType.PUT ? List.of(kv) : List.of())) {
+                throw source.replaced("its revision " + kv.getModRevision() + " is not the change that was copied");
+            }
+        } catch (StatusRuntimeException failed) {
+            if (failed.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
+                throw failed;
+            }
+            // The revision is compacted, which shows nothing, or in the future, which the present one shows.
+            source.revision();
         }
-        response.getEventsList().stream()
-                .filter(event -> event.getKv().getModRevision() > reached)
-                .forEach(events::add);
-        return response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
+    }
+
+    private void raiseAbove(long revision) {
+        writer.raiseAbove(revision).filter(advice -> !advice.equals(lastAdvice)).ifPresent(advice -> {
+            lastAdvice = advice;
+            notices.accept("the destination's revisions, and so its fencing tokens, are below the source's. Before"
+                    + " elections move there, note: " + advice);
+        });
     }
 }

@@ -134,7 +134,12 @@ public final class StoreClient implements AutoCloseable {
 
     /** Sends a request that changes nothing, or the same however often it is applied. */
     public <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
-        return answered(method, request, Kind.READ, new Metadata());
+        return read(method, request, new Metadata());
+    }
+
+    /** As {@link #read(MethodDescriptor, Object)}, with metadata. */
+    public <Q, A> A read(MethodDescriptor<Q, A> method, Q request, Metadata metadata) {
+        return answered(method, request, Kind.READ, metadata);
     }
 
     /** As {@link #read}, from a member's local copy, which may lag behind and needs no leader. */
