@@ -58,6 +58,6 @@ final class ClockCheck {
     }
 
     private static String shows(Instant now) {
-        return "the clock shows about " + now.truncatedTo(ChronoUnit.MINUTES) + ", ";
+        return "the clock shows about " + now.truncatedTo(ChronoUnit.SECONDS) + ", ";
     }
 }

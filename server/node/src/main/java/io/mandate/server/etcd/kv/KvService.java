@@ -33,6 +33,7 @@ import io.mandate.server.raft.ReplicationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -143,7 +144,10 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private void raiseRevision(String above, StreamObserver<TxnResponse> responses) {
-        UnaryResponses.send(toFailedFuture(() -> write(RevisionRaise.of(above, replica))), responses, outcome -> {
+        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+        CompletableFuture<Outcome> raised =
+                toFailedFuture(() -> write(RevisionRaise.of(above, replica.mayProposeFormat2(), nowMicros)));
+        UnaryResponses.send(raised, responses, outcome -> {
             Outcome.Done done = UnaryResponses.expect(outcome, Outcome.Done.class);
             return TxnResponse.newBuilder()
                     .setHeader(headers.at(done.revision()))

@@ -3,16 +3,14 @@ package io.mandate.server.etcd.kv;
 import io.grpc.Status;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.RevisionClock;
-import io.mandate.server.raft.Replica;
 import java.math.BigInteger;
-import java.util.concurrent.TimeUnit;
 
 /** Translates {@code mandate-revision-above}, by which fencing tokens get above those of a store that is left. */
 final class RevisionRaise {
     private RevisionRaise() {}
 
     /** Returns the command, or throws the refusal. */
-    static Command of(String above, Replica replica) {
+    static Command of(String above, boolean allReadFormat2, long nowMicros) {
         if (!above.matches("[0-9]{1,19}")
                 || new BigInteger(above).compareTo(BigInteger.valueOf(RevisionClock.ABOVE_MAX)) > 0) {
             throw Status.INVALID_ARGUMENT
@@ -20,13 +18,12 @@ final class RevisionRaise {
                             + "' is not a number from 0 to " + RevisionClock.ABOVE_MAX)
                     .asRuntimeException();
         }
-        if (!replica.mayProposeFormat2()) {
+        if (!allReadFormat2) {
             throw Status.FAILED_PRECONDITION
                     .withDescription("mandate: the revision cannot be raised while a member runs an older release,"
                             + " or has not been reached: upgrade and start all members")
                     .asRuntimeException();
         }
-        long nowMicros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
         if (RevisionClock.INITIAL.at(nowMicros) >= RevisionClock.WIDE) {
             throw Status.FAILED_PRECONDITION
                     .withDescription("mandate: a raised revision follows from the time, and this member's clock is"
