@@ -73,7 +73,13 @@ class CopyTest {
 
         List<String> content() {
             ByteString all = ByteString.copyFrom(new byte[1]);
-            return kv().range(RangeRequest.newBuilder().setKey(all).setRangeEnd(all).build()).getKvsList().stream()
+            return kv()
+                    .range(RangeRequest.newBuilder()
+                            .setKey(all)
+                            .setRangeEnd(all)
+                            .build())
+                    .getKvsList()
+                    .stream()
                     .map(kv -> kv.getKey().toStringUtf8() + "=" + kv.getValue().toStringUtf8())
                     .toList();
         }
@@ -134,12 +140,9 @@ class CopyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "other, 3, is now",
-        "same, 0, has fallen from 3 to 2",
-        "same, 3, is not the change that was copied"
-    })
-    void aReplacedSourceEndsTheCopyAndLeavesTheDestination(String token, int newKeys, String evidence) throws Exception {
+    @CsvSource({"other, 3, is now", "same, 0, has fallen from 3 to 2", "same, 3, is not the change that was copied"})
+    void aReplacedSourceEndsTheCopyAndLeavesTheDestination(String token, int newKeys, String evidence)
+            throws Exception {
         try (Store restored = start("restored", HIDDEN, token)) {
             restored.put("a", "1");
             for (int key = 0; key < newKeys; key++) {

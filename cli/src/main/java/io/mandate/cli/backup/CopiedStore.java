@@ -91,8 +91,9 @@ final class CopiedStore {
         RangeResponse page;
         do {
             page = page(request(range).setKey(from).setKeysOnly(keysOnly), pageKeysMax);
-            ByteString end =
-                    page.getMore() ? page.getKvs(page.getKvsCount() - 1).getKey().concat(ZERO) : range.rangeEnd();
+            ByteString end = page.getMore()
+                    ? page.getKvs(page.getKvsCount() - 1).getKey().concat(ZERO)
+                    : range.rangeEnd();
             action.accept(page, new Keys.WireRange(from, end));
             from = end;
         } while (page.getMore());

@@ -26,8 +26,8 @@ import java.util.Optional;
 
 /**
  * Does all that a copy does at its destination. A failure there ends the copy with a {@link StoreException}, also a
- * write whose outcome is unknown: if it were repeated, the first one could still overwrite a later change.
- * Confined to one thread.
+ * write whose outcome is unknown: if it were repeated, the first one could still overwrite a later change. Confined to
+ * one thread.
  */
 final class CopyWriter {
     /** Within etcd's default limits. A transaction that the destination finds too large is split. */
@@ -78,7 +78,9 @@ final class CopyWriter {
                             .setType(Event.EventType.DELETE)
                             .setKv(KeyValue.newBuilder().setKey(present.getKey()))
                             .build());
-                } else if (kv.getLease() == 0 && present.getLease() == 0 && kv.getValue().equals(present.getValue())) {
+                } else if (kv.getLease() == 0
+                        && present.getLease() == 0
+                        && kv.getValue().equals(present.getValue())) {
                     missing.remove(kv.getKey());
                 }
             }
@@ -147,7 +149,8 @@ final class CopyWriter {
                 throw destination.failed(
                         refused.getStatus(),
                         "The key '"
-                                + key.substring(0, Math.min(key.size(), KEY_BYTES_SHOWN)).toStringUtf8()
+                                + key.substring(0, Math.min(key.size(), KEY_BYTES_SHOWN))
+                                        .toStringUtf8()
                                 + "' has " + batch.get(0).getRequestPut().getSerializedSize() + " bytes with its"
                                 + " value: start the destination with a larger --max-request-bytes, and "
                                 + CopiedStore.BEGIN_AGAIN);
@@ -214,8 +217,9 @@ final class CopyWriter {
                     : Optional.of("upgrade it if it is a Mandate; if it is an etcd, restore it with 'etcdutl snapshot"
                             + " restore --mark-compacted --bump-revision N', where N is the last level revision");
         } catch (StatusRuntimeException refused) {
-            return Optional.of("it refuses to raise them (" + refused.getStatus().getDescription()
-                    + "). That needs the role root and all members; then " + CopiedStore.BEGIN_AGAIN);
+            return Optional.of(
+                    "it refuses to raise them (" + refused.getStatus().getDescription()
+                            + "). That needs the role root and all members; then " + CopiedStore.BEGIN_AGAIN);
         }
     }
 

@@ -207,10 +207,11 @@ class RestoredTokensTest {
 
     @Test
     void theRuleWithALeastStepIsCaught() {
-        assertThat(LongStream.range(0, 10).filter(seed -> !new Lives(seed, Kind.PLAIN, true)
-                        .run()
-                        .violations
-                        .isEmpty()))
+        assertThat(LongStream.range(0, 10)
+                        .filter(seed -> !new Lives(seed, Kind.PLAIN, true)
+                                .run()
+                                .violations
+                                .isEmpty()))
                 .hasSizeGreaterThan(5);
     }
 

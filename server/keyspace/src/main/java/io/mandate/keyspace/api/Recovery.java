@@ -99,7 +99,9 @@ public record Recovery(
         return Math.max(aboveToken(), revision + Math.max(bump, 0));
     }
 
-    /** The clock of a backup, with the lead that its revision calls for. Equal on all members, whenever they restore. */
+    /**
+     * The clock of a backup, with the lead that its revision calls for. Equal on all members, whenever they restore.
+     */
     public RevisionClock clockAtBegin(RevisionClock clock, long revision) {
         return origin == null ? clock : clock.covering(revision, savedMicros());
     }
@@ -112,7 +114,8 @@ public record Recovery(
         if (origin == null) {
             return clock;
         }
-        return (reliesOnClock() ? clock : clock.above(target(revision), savedMicros(), nowMicros)).restoredAt(nowMicros);
+        return (reliesOnClock() ? clock : clock.above(target(revision), savedMicros(), nowMicros))
+                .restoredAt(nowMicros);
     }
 
     /** The revision from which a keyspace goes on that finishes this recovery now. */

@@ -68,7 +68,9 @@ public final class RecoveryFinisher {
                     .flatMap(replica -> objection(replica.keyspace(), now).stream())
                     .findFirst();
             if (objection.isEmpty()) {
-                afterMillis.apply(millisToStayBehindClock()).execute(() -> propose(0, ClockCheck.micros(now), finished));
+                afterMillis
+                        .apply(millisToStayBehindClock())
+                        .execute(() -> propose(0, ClockCheck.micros(now), finished));
                 return;
             }
             if (retries == 0) {
@@ -80,13 +82,13 @@ public final class RecoveryFinisher {
 
     private static Optional<String> objection(Keyspace keyspace, Instant now) {
         return keyspace.recovery()
-                .flatMap(recovery ->
-                        ClockCheck.objection(recovery, keyspace.revisionClock(), keyspace.revision(), now));
+                .flatMap(
+                        recovery -> ClockCheck.objection(recovery, keyspace.revisionClock(), keyspace.revision(), now));
     }
 
     /**
-     * Each lease that the recovery ends may take a revision. The clock must have passed those before the first token
-     * is given out, or a restore right after this one could repeat it.
+     * Each lease that the recovery ends may take a revision. The clock must have passed those before the first token is
+     * given out, or a restore right after this one could repeat it.
      */
     private long millisToStayBehindClock() {
         long leases = replicas.stream()
@@ -97,13 +99,15 @@ public final class RecoveryFinisher {
     }
 
     private void propose(int group, long micros, CompletableFuture<Void> finished) {
-        replicas.get(group).propose(Request.of(new Command.FinishRecovery(micros))).whenComplete((outcome, failure) -> {
-            if (failure == null) {
-                LOG.info("recovered group={} revision={}", group, outcome.revision());
-                finished.complete(null);
-            } else {
-                finished.completeExceptionally(failure);
-            }
-        });
+        replicas.get(group)
+                .propose(Request.of(new Command.FinishRecovery(micros)))
+                .whenComplete((outcome, failure) -> {
+                    if (failure == null) {
+                        LOG.info("recovered group={} revision={}", group, outcome.revision());
+                        finished.complete(null);
+                    } else {
+                        finished.completeExceptionally(failure);
+                    }
+                });
     }
 }

@@ -33,7 +33,8 @@ public final class RevisionWatch {
     }
 
     /** Checks once a second, until the scheduler ends. */
-    public static void start(List<? extends Replica> replicas, ScheduledExecutorService scheduler, TextMetrics metrics) {
+    public static void start(
+            List<? extends Replica> replicas, ScheduledExecutorService scheduler, TextMetrics metrics) {
         RevisionWatch watch =
                 new RevisionWatch(() -> replicas.stream().map(Replica::keyspace).toList(), InstantSource.system());
         metrics.gauge(
@@ -52,7 +53,10 @@ public final class RevisionWatch {
             long nowMicros = ClockCheck.micros(clock.instant());
             most = Math.max(
                     most,
-                    revision - group.revisionClock().covering(revision, nowMicros).at(nowMicros));
+                    revision
+                            - group.revisionClock()
+                                    .covering(revision, nowMicros)
+                                    .at(nowMicros));
         }
         return most;
     }

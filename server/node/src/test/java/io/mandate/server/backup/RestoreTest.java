@@ -110,7 +110,8 @@ class RestoreTest {
         ReplicaOptions one = member("one");
         Instant now = backup.taken();
         assertThat(Restore.fromBackup(backup, Recovery.SAFE, one, read -> {}, now))
-                .isNotEqualTo(Restore.fromBackup(backup, Recovery.SAFE, member("other"), read -> {}, now.plusMillis(1)));
+                .isNotEqualTo(
+                        Restore.fromBackup(backup, Recovery.SAFE, member("other"), read -> {}, now.plusMillis(1)));
     }
 
     @Test
@@ -147,7 +148,9 @@ class RestoreTest {
             Instant right = backup.taken().plusSeconds(1);
             now.set(right);
             timers.remove().getValue().run();
-            assertThat(timers.element().getKey()).as("10 microseconds for each lease").isEqualTo(11);
+            assertThat(timers.element().getKey())
+                    .as("10 microseconds for each lease")
+                    .isEqualTo(11);
             assertThat(finished).isNotDone();
             timers.remove().getValue().run();
             finished.join();
@@ -169,7 +172,10 @@ class RestoreTest {
             RevisionWatch watch = new RevisionWatch(() -> List.of(at(1), at(reached + 7)), () -> now);
             watch.check();
             watch.check();
-            assertThat(logged.all()).singleElement().asString().startsWith("WARN revisions-ahead-of-clock revisions=7 ");
+            assertThat(logged.all())
+                    .singleElement()
+                    .asString()
+                    .startsWith("WARN revisions-ahead-of-clock revisions=7 ");
         }
     }
 }

@@ -3,13 +3,13 @@ package io.mandate.server.backup;
 import static io.mandate.server.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.ResponseHeader;
-import com.google.protobuf.ByteString;
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Recovery;
@@ -103,16 +103,16 @@ class RestoredTwiceTest {
     }
 
     private static void await(LoggedLines logged, String text) {
-        eventually(
-                text, logged::all, lines -> lines.stream().anyMatch(line -> line.contains(text)));
+        eventually(text, logged::all, lines -> lines.stream().anyMatch(line -> line.contains(text)));
     }
 
     @Test
     void theLeftoverStaysOutAndTheNewMembersFindEachOther() throws Exception {
         restoreAndStart("first", 1);
-        ResponseHeader first = call(restoreAndStart("first", 2), 2, kv -> kv.put(
-                        PutRequest.newBuilder().setKey(KEY).build())
-                .getHeader());
+        ResponseHeader first = call(
+                restoreAndStart("first", 2),
+                2,
+                kv -> kv.put(PutRequest.newBuilder().setKey(KEY).build()).getHeader());
         stopAll();
 
         Node leftover = start("first", 2);
@@ -132,7 +132,9 @@ class RestoredTwiceTest {
         assertThat(leftover.ready()).isNotDone();
 
         leftover.close();
-        assertThat(call(restoreAndStart("second", 2), 2, kv -> kv.range(get)).getHeader().getClusterId())
+        assertThat(call(restoreAndStart("second", 2), 2, kv -> kv.range(get))
+                        .getHeader()
+                        .getClusterId())
                 .as("the member that is restored late")
                 .isEqualTo(second.getClusterId());
         assertThat(List.of(neverMet.failure(), metBefore.failure())).noneMatch(failure -> failure.isDone());

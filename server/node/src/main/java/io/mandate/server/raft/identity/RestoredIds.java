@@ -6,9 +6,9 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * The ids of a restored cluster and of its founders. Founders are restored on their own machines and share only the
- * file and the options, so a second restore with the same ones gives the same ids. Such ids carry a mark, by which every
- * node, also one that joins later, knows that equal ids do not prove one cluster. An id that has the mark by chance, one
- * in sixteen million, only gets more care than it needs.
+ * file and the options, so a second restore with the same ones gives the same ids. Such ids carry a mark, by which
+ * every node, also one that joins later, knows that equal ids do not prove one cluster. An id that has the mark by
+ * chance, one in sixteen million, only gets more care than it needs.
  */
 public final class RestoredIds {
     private static final long MARK = 0x5e5704;
@@ -20,8 +20,8 @@ public final class RestoredIds {
     private RestoredIds() {}
 
     /**
-     * Maps the ids that the options of a node give to those of a restore. A single founder has nobody to agree with,
-     * so its ids also depend on the time.
+     * Maps the ids that the options of a node give to those of a restore. A single founder has nobody to agree with, so
+     * its ids also depend on the time.
      *
      * @param origin the same on all founders
      */
