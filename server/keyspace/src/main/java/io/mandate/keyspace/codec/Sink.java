@@ -2,7 +2,6 @@ package io.mandate.keyspace.codec;
 
 import io.mandate.keyspace.api.Bytes;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -100,6 +99,8 @@ public abstract class Sink {
 
     /** Writes to an array that grows as needed; the space of dropped bytes is reused. */
     public static final class Growing extends Sink {
+        private static final int SPARE_BYTES_MAX = 128 << 10;
+
         private byte[] array = new byte[1024];
         private int start;
         private int end;
@@ -159,9 +160,9 @@ public abstract class Sink {
                 return;
             }
             int used = size();
-            byte[] larger = used + size <= array.length / 2
-                    ? array
-                    : Arrays.copyOf(array, Math.max(array.length * 2, used + size));
+            // A quarter to spare keeps the copying linear. Doubling would take four times the largest value.
+            int needed = used + size + used / 4;
+            byte[] larger = needed <= array.length ? array : new byte[needed + Math.min(needed, SPARE_BYTES_MAX)];
             System.arraycopy(array, start, larger, 0, used);
             array = larger;
             start = 0;

@@ -10,6 +10,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -34,24 +35,24 @@ final class GatewayCall extends ServerCall<Message, Message> {
     /** The objects of a field in all those forms. */
     private static final int FIELD_BYTES = 150;
 
-    /** Unsent text is on the heap at first, and the heap has less room for it than the direct memory. */
-    private static final int UNSENT_WEIGHT = 4;
+    /** The room for a header and the names of a few fields. */
+    private static final int TEXT_BYTES_MIN = 512;
 
     /** Unsent text above which a stream is not ready. */
-    private static final int UNSENT_CHARS_MAX = 64 << 10;
+    private static final int UNSENT_BYTES_MAX = 64 << 10;
 
     private final MethodDescriptor<Message, Message> method;
     private final Attributes attributes;
     private final HttpExchange exchange;
     private final ServerStreamTracer tracer;
     private final Context.CancellableContext context = Context.ROOT.withCancellation();
-    private final AtomicLong unsentChars = new AtomicLong();
+    private final AtomicLong unsentBytes = new AtomicLong();
     private final CallMemory memory;
     private final long responseBytesMax;
     private @Nullable ByteBuf waitingBody;
     private Listener<Message> listener = new Listener<>() {};
     private final Deque<Message> requests = new ArrayDeque<>(1);
-    private String onlyResponse = "";
+    private ByteBuf onlyResponse = Unpooled.EMPTY_BUFFER;
     private boolean halfClosed;
     private boolean ended;
     private volatile boolean cancelled;
@@ -67,25 +68,24 @@ final class GatewayCall extends ServerCall<Message, Message> {
         this.exchange = exchange;
         this.tracer = tracer;
         this.memory = new CallMemory(port, method, exchange.channel(), () -> run(() -> listener.onReady()));
-        // The text of a response is copied several times while it is printed.
+        // The text of small keys is several times as large as their data.
         this.responseBytesMax = port.budget().answerBytesMax() * 2 / 5;
     }
 
-    /** Passes the text of the body on when there is room for it on the heap, or else ends the call. */
-    void admit(ByteBuf body, Consumer<String> admitted) {
+    /** Passes the body on when there is room for it on the heap, or else ends the call. */
+    void admit(ByteBuf body, Consumer<ByteBuf> admitted) {
         Status refusal = memory.begin();
         int bytes = body.readableBytes();
         if (refusal != null) {
             close(refusal, new Metadata());
         } else if (bytes <= CallMemory.SMALL_REQUEST_BYTES) {
-            admitted.accept(body.toString(StandardCharsets.UTF_8));
+            admitted.accept(body);
         } else {
             waitingBody = body.retain();
             memory.admit(bytes, (long) BODY_COPIES * bytes, decision -> {
                 if (decision.isOk()) {
-                    String text = body.toString(StandardCharsets.UTF_8);
-                    memory.grow(FIELD_BYTES * GatewayJson.fields(text));
-                    admitted.accept(text);
+                    memory.grow((long) FIELD_BYTES * GatewayJson.fields(body));
+                    admitted.accept(body);
                 } else {
                     close(decision, new Metadata());
                 }
@@ -113,6 +113,8 @@ final class GatewayCall extends ServerCall<Message, Message> {
     void release() {
         memory.end();
         releaseBody();
+        onlyResponse.release();
+        onlyResponse = Unpooled.EMPTY_BUFFER;
     }
 
     /** The connection has closed. */
@@ -167,32 +169,56 @@ final class GatewayCall extends ServerCall<Message, Message> {
                     Listener::onCancel);
             return;
         }
-        String json = GatewayJson.print(message);
+        ByteBuf text = exchange.channel().alloc().ioBuffer(message.getSerializedSize() / 3 * 4 + TEXT_BYTES_MIN);
         if (method.getType().serverSendsOneMessage()) {
-            Status refusal = memory.holdAnswer((long) UNSENT_WEIGHT * json.length());
-            if (refusal == null) {
-                later(() -> onlyResponse = json);
-            } else {
-                close(refusal, Listener::onCancel);
-            }
-            return;
+            GatewayJson.print(message, text);
+            answer(text);
+        } else {
+            text.writeCharSequence("{\"result\":", StandardCharsets.US_ASCII);
+            GatewayJson.print(message, text);
+            text.writeCharSequence("}\n", StandardCharsets.US_ASCII);
+            stream(text);
         }
-        String line = "{\"result\":" + json + "}\n";
-        int chars = line.length();
-        unsentChars.addAndGet(chars);
-        memory.holdMessage((long) UNSENT_WEIGHT * chars);
-        later(() -> exchange.sendChunk(200, line).addListener(sent -> {
-            long before = unsentChars.getAndAdd(-chars);
-            memory.sent((long) UNSENT_WEIGHT * chars);
-            if (before >= UNSENT_CHARS_MAX && before - chars < UNSENT_CHARS_MAX) {
+    }
+
+    private void answer(ByteBuf text) {
+        Status refusal = memory.holdAnswer(text.capacity());
+        if (refusal == null) {
+            later(text, () -> onlyResponse = text.retain());
+        } else {
+            text.release();
+            close(refusal, Listener::onCancel);
+        }
+    }
+
+    private void stream(ByteBuf line) {
+        int bytes = line.capacity();
+        unsentBytes.addAndGet(bytes);
+        memory.holdMessage(bytes);
+        later(line, () -> exchange.sendChunk(200, line.retain()).addListener(sent -> {
+            long before = unsentBytes.getAndAdd(-bytes);
+            memory.sent(bytes);
+            if (before >= UNSENT_BYTES_MAX && before - bytes < UNSENT_BYTES_MAX) {
                 later(listener::onReady);
             }
         }));
     }
 
+    /** Releases the buffer after the step, also if the call has ended and the step does not run. */
+    private void later(ByteBuf buffer, Runnable step) {
+        try {
+            exchange.channel().eventLoop().execute(() -> {
+                run(step);
+                buffer.release();
+            });
+        } catch (RejectedExecutionException stopping) {
+            buffer.release();
+        }
+    }
+
     @Override
     public boolean isReady() {
-        return unsentChars.get() < UNSENT_CHARS_MAX && memory.mayStream();
+        return unsentBytes.get() < UNSENT_BYTES_MAX && memory.mayStream();
     }
 
     @Override
@@ -204,10 +230,14 @@ final class GatewayCall extends ServerCall<Message, Message> {
         later(() -> {
             end(status, () -> notification.accept(listener));
             if (method.getType().serverSendsOneMessage()) {
-                exchange.send(status.isOk() ? Page.Response.json(200, onlyResponse) : GatewayJson.error(status));
-                onlyResponse = "";
+                if (status.isOk()) {
+                    exchange.sendJson(onlyResponse.retain());
+                } else {
+                    exchange.send(GatewayJson.error(status));
+                }
             } else {
-                exchange.sendChunk(GatewayJson.httpStatus(status), status.isOk() ? "" : GatewayJson.errorLine(status));
+                String last = status.isOk() ? "" : GatewayJson.errorLine(status);
+                exchange.sendChunk(GatewayJson.httpStatus(status), HttpExchange.bytes(last));
                 exchange.endChunks();
             }
         });

@@ -12,6 +12,12 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufUtil;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -37,25 +43,29 @@ final class GatewayJson {
     private GatewayJson() {}
 
     /** At least the number of fields in a body. */
-    static long fields(String body) {
-        return body.chars()
-                .filter(c -> c == ',' || c == '{' || c == '[' || c == ';')
-                .count();
+    static int fields(ByteBuf body) {
+        int[] fields = {0};
+        body.forEachByte(c -> {
+            fields[0] += c == ',' || c == '{' || c == '[' || c == ';' ? 1 : 0;
+            return true;
+        });
+        return fields[0];
     }
 
     /** Reads the objects that follow each other in a body, which may have none. Throws the refusal. */
-    static List<Message> parse(String body, Message prototype, int messageBytesMax) {
+    static List<Message> parse(ByteBuf body, Message prototype, int messageBytesMax) {
         int fieldsMax = messageBytesMax / RequestParser.MESSAGE_BYTES_PER_FIELD;
         if (fields(body) > fieldsMax) {
             throw RequestParser.tooManyFields(fieldsMax).asRuntimeException();
         }
         List<Message> messages = new ArrayList<>();
         try {
-            for (JsonStreamParser objects = new JsonStreamParser(body); !body.isBlank() && objects.hasNext(); ) {
-                JsonElement object = objects.next();
-                removeUnknownFields(object, prototype.getDescriptorForType());
+            boolean isBlank = body.forEachByte(Character::isWhitespace) < 0;
+            JsonStreamParser objects =
+                    new JsonStreamParser(new InputStreamReader(new ByteBufInputStream(body), StandardCharsets.UTF_8));
+            while (!isBlank && objects.hasNext()) {
                 Message.Builder builder = prototype.newBuilderForType();
-                JsonFormat.parser().merge(object.toString(), builder);
+                JsonFormat.parser().merge(nextKnown(objects, prototype.getDescriptorForType()), builder);
                 Message message = builder.build();
                 if (message.getSerializedSize() > messageBytesMax) {
                     throw tooLarge("grpc: received message larger than max (" + message.getSerializedSize() + " vs. "
@@ -74,6 +84,13 @@ final class GatewayJson {
             throw invalid("the body is no " + prototype.getDescriptorForType().getName() + ": "
                     + String.valueOf(wrong.getMessage()).replaceAll("[\\w.$]+Exception: ", ""));
         }
+    }
+
+    /** The tree is garbage when the text is parsed again. */
+    private static String nextKnown(JsonStreamParser objects, Descriptor type) {
+        JsonElement object = objects.next();
+        removeUnknownFields(object, type);
+        return object.toString();
     }
 
     /**
@@ -111,10 +128,27 @@ final class GatewayJson {
                 .asRuntimeException();
     }
 
-    static String print(Message message) {
+    /** Appends a message to a buffer; as a string it would be on the heap several times. */
+    static void print(Message message, ByteBuf text) {
         try {
-            return PRINTER.print(message);
-        } catch (InvalidProtocolBufferException impossible) {
+            PRINTER.appendTo(message, new Appendable() {
+                @Override
+                public Appendable append(CharSequence part) {
+                    ByteBufUtil.reserveAndWriteUtf8(text, part, ByteBufUtil.utf8Bytes(part));
+                    return this;
+                }
+
+                @Override
+                public Appendable append(CharSequence whole, int start, int end) {
+                    return append(whole.subSequence(start, end));
+                }
+
+                @Override
+                public Appendable append(char part) {
+                    return append(String.valueOf(part));
+                }
+            });
+        } catch (IOException impossible) {
             throw new AssertionError("etcd's messages have no field of the type Any", impossible);
         }
     }

@@ -88,22 +88,28 @@ final class HttpExchange {
     }
 
     void send(Page.Response page) {
-        ByteBuf body = bytes(page.body());
-        HttpResponse head = head(page.status(), page.contentType());
+        send(head(page.status(), page.contentType()), bytes(page.body()));
+    }
+
+    void sendJson(ByteBuf body) {
+        send(head(200, "application/json"), body);
+    }
+
+    private void send(HttpResponse head, ByteBuf body) {
         HttpUtil.setContentLength(head, body.readableBytes());
         channel.write(head);
         end(new DefaultLastHttpContent(body));
     }
 
     /** Sends a part of a stream of JSON; the status of the first one is that of the response. */
-    ChannelFuture sendChunk(int status, String text) {
+    ChannelFuture sendChunk(int status, ByteBuf text) {
         if (!chunked) {
             chunked = true;
             HttpResponse head = head(status, "application/json");
             HttpUtil.setTransferEncodingChunked(head, true);
             channel.write(head);
         }
-        return channel.writeAndFlush(new DefaultHttpContent(bytes(text)))
+        return channel.writeAndFlush(new DefaultHttpContent(text))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
@@ -121,7 +127,7 @@ final class HttpExchange {
         });
     }
 
-    private static ByteBuf bytes(String text) {
+    static ByteBuf bytes(String text) {
         return Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8));
     }
 

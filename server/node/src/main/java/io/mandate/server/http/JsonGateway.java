@@ -9,6 +9,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.mandate.server.loop.WorkerPools;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.ssl.SslHandler;
@@ -72,10 +73,11 @@ final class JsonGateway implements AutoCloseable {
             GatewayCall call,
             ServerMethodDefinition<Message, Message> method,
             Metadata metadata,
-            String text,
+            ByteBuf content,
             HttpExchange exchange) {
-        CompletableFuture.completedFuture(text)
+        CompletableFuture.completedFuture(content.retain())
                 .thenApplyAsync(body -> requests(method.getMethodDescriptor(), body), parsing)
+                .whenComplete((requests, refused) -> content.release())
                 .whenCompleteAsync(
                         (requests, refused) -> {
                             if (refused == null) {
@@ -87,7 +89,7 @@ final class JsonGateway implements AutoCloseable {
                         exchange.channel().eventLoop());
     }
 
-    private List<Message> requests(MethodDescriptor<Message, Message> method, String body) {
+    private List<Message> requests(MethodDescriptor<Message, Message> method, ByteBuf body) {
         Message empty = method.parseRequest(InputStream.nullInputStream());
         List<Message> requests = GatewayJson.parse(body, empty, messageBytesMax);
         return method.getType().clientSendsOneMessage()

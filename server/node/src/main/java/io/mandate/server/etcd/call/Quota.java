@@ -38,6 +38,8 @@ public final class Quota implements StateMachineListener {
 
     private static final int LEASE_BYTES = 56 + LEASE_CLOCK_BYTES;
 
+    private static final int COPIES = 16;
+
     /** Smaller writes are not reserved: the limit of calls in progress bounds their sum. */
     private static final int RESERVED_BYTES_MIN = 1 << 10;
 
@@ -72,7 +74,9 @@ public final class Quota implements StateMachineListener {
         long growth = requestBytes + (command instanceof TxnOperation operation ? beyondItsBytes(operation) : 0);
         long reserved = growth < RESERVED_BYTES_MIN ? 0 : growth;
         long coming = reserved == 0 ? admittedBytes.get() + growth : admittedBytes.addAndGet(reserved);
-        if (keyspace.sizeInQuotaBytes() + coming > quotaBytes || exceedsMemory(keyspace, coming)) {
+        if (keyspace.sizeInQuotaBytes() + coming > quotaBytes
+                || exceedsMemory(keyspace, coming)
+                || lacksRoomForCopies(keyspace, coming, requestBytes)) {
             release(reserved);
             raiseAlarm(keyspace);
             return -1;
@@ -95,6 +99,15 @@ public final class Quota implements StateMachineListener {
     private boolean exceedsMemory(Keyspace keyspace, long moreBytes) {
         return keyspace.sizeInQuotaBytes() + (long) LEASE_BYTES * keyspace.leaseCount() + moreBytes > shareBytes
                 || heapBytes(keyspace) + moreBytes > heapBytesMax;
+    }
+
+    /**
+     * The shares serve a value that is larger than they are, one at a time each: in a request, a log entry, an answer,
+     * a snapshot. A heap of less than 96 MB keeps room for those copies by storing fewer of the largest values.
+     */
+    private boolean lacksRoomForCopies(Keyspace keyspace, long moreBytes, int requestBytes) {
+        long copies = Math.min((long) COPIES * requestBytes / groups, shareBytes * 3 / 4);
+        return heapBytes(keyspace) + moreBytes + copies > heapBytesMax;
     }
 
     /** A put that keeps its value is a few bytes in the request, and a whole value in a snapshot and after a restart. */
