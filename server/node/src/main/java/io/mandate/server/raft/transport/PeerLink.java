@@ -305,8 +305,9 @@ final class PeerLink {
                 if (id == Frame.REMOVED) {
                     endpoint.notifyListeners(listener -> listener.removed(reason));
                 }
-            } else if (kind == Frame.KIND_PRESENT && welcomed) {
-                context.writeAndFlush(Frame.begin(context.alloc(), Frame.KIND_PRESENT, 0, 0, 0));
+            } else if (kind == Frame.KIND_PRESENT && establishedChannel == context.channel()) {
+                // Through the channel, so that the frame gets its checksums.
+                context.channel().writeAndFlush(Frame.begin(context.alloc(), Frame.KIND_PRESENT, 0, 0, 0));
             } else if (establishedChannel == context.channel()) {
                 handleResponse(kind, id, frame);
             } else {

@@ -31,6 +31,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class PeerTransportTest {
     private static final int GROUP = 3;
@@ -120,6 +121,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Timeout(120)
     void aSecondProcessOfOneMemberIsRefusedUntilTheFirstHasEnded() throws Exception {
         int port = FreePorts.one();
         transport(CLUSTER, port);
@@ -140,6 +142,7 @@ class PeerTransportTest {
     }
 
     @Test
+    @Timeout(120)
     void aMemberWhoseOldConnectionIsSilentTakesItsPlace() throws Exception {
         int port = FreePorts.one();
         transport(CLUSTER, port);
