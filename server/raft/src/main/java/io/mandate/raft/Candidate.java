@@ -40,9 +40,10 @@ final class Candidate implements Role {
         abstentions.add(member);
     }
 
-    boolean hasWon(Configuration configuration) {
+    /** @param lostDisks see {@link RaftCore#setLostDisks} */
+    boolean hasWon(Configuration configuration, Set<Long> lostDisks) {
         return configuration.hasMajority(voter -> votes.getOrDefault(voter, false))
-                || (configuration.hasMajority(this::agrees) && isUnopposed(configuration));
+                || (configuration.hasMajority(this::agrees) && isUnopposed(configuration, lostDisks));
     }
 
     private boolean agrees(long voter) {
@@ -52,10 +53,12 @@ final class Candidate implements Role {
     /**
      * Abstentions count if every voter agrees. A majority has acknowledged each committed entry, and only a minority is
      * damaged, so one of them still has the entry and would have refused a candidate without it. What the others miss
-     * was never committed (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
+     * was never committed (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018). A voter
+     * whose disk is lost is one of that minority, and has nothing to refuse with.
      */
-    private boolean isUnopposed(Configuration configuration) {
-        return configuration.voters().stream().allMatch(this::agrees);
+    private boolean isUnopposed(Configuration configuration, Set<Long> lostDisks) {
+        return configuration.voters().stream()
+                .allMatch(voter -> agrees(voter) || (lostDisks.contains(voter) && !votes.containsKey(voter)));
     }
 
     boolean hasLost(Configuration configuration) {

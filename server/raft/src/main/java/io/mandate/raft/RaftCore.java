@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,7 @@ public final class RaftCore {
 
     private boolean wantsCommits;
     private boolean refrains;
+    private Set<Long> lostDisks = Set.of();
 
     /** That of this process' {@link RecoveryRequest}s, while the ballot says that it is recovering. */
     private long recoveryNonce;
@@ -249,6 +251,11 @@ public final class RaftCore {
         if (role.leader() == member) {
             standSoon(member);
         }
+    }
+
+    /** The voters whose disks are known to be lost. An election that needs every voter does not wait for them. */
+    public void setLostDisks(Set<Long> voters) {
+        lostDisks = Set.copyOf(voters);
     }
 
     private void standSoon(long dead) {
@@ -576,7 +583,7 @@ public final class RaftCore {
     }
 
     void count(Candidate candidate) {
-        if (candidate.hasWon(log.configuration())) {
+        if (candidate.hasWon(log.configuration(), lostDisks)) {
             if (candidate.isPreVote()) {
                 stand(Purpose.ELECTION);
             } else {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * N dies, starts           its process ends, with everything that was not written; it begins again
  * N loses its log          while it is dead, as if its disk was replaced by an old copy
  * N loses its last entry   while it is dead, by a power failure or by damage
+ * N knows ... of M         that the disk of M is lost
  * N is cut off, is back    it neither receives nor reaches anybody, or does again
  * N adds M, removes M      a voter, on the leader
  * N hands over to M        the leadership
@@ -88,6 +90,7 @@ class RaftTranscriptTest {
                             member.loseLastEntry();
                         }
                     }
+                    case "knows" -> member.act(core -> core.setLostDisks(Set.of(Long.parseLong(last))));
                     case "is" -> member.cutOff(last.equals("off"));
                     case "adds" ->
                         member.act(

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,11 @@ public final class GroupCore {
     public void beginRecovery(long nowNanos) {
         get().advanceTo(nowNanos);
         get().beginRecovery();
+    }
+
+    /** See {@link RaftCore#setLostDisks}. */
+    public void setLostDisks(Set<Long> voters) {
+        get().setLostDisks(voters);
     }
 
     /** Another member says that its disk has gone back in time. */

@@ -81,6 +81,9 @@ public final class ChangeCoordinator implements MembershipService {
 
     @Override
     public CompletableFuture<Members> change(MemberRequest request) {
+        if (request.kind() == MemberRequest.Kind.JOIN) {
+            loop.execute(() -> reconciler.joinRequested(request));
+        }
         CompletableFuture<Members> done = new CompletableFuture<>();
         attempt(request, retries.deadlineNanos(), done);
         return done;
