@@ -15,7 +15,7 @@ final class Changes {
     /** @param first the position in history of the request's first change; its last one is the last of history */
     static Applied report(State state, long first, Outcome outcome, List<Applied.LeaseChange> leaseChanges) {
         long end = state.history.staged();
-        if (end - first > Applied.EVENTS_MAX) {
+        if (!areFewEnough(end - first)) {
             return new Applied(outcome, List.of(), leaseChanges, new Applied.Omitted(putBytes(state, first, end)));
         }
         List<Event> events = end == first ? List.of() : new ArrayList<>((int) (end - first));
@@ -24,6 +24,11 @@ final class Changes {
             events.add(change.toEvent(change.previous()));
         }
         return new Applied(outcome, events, leaseChanges);
+    }
+
+    /** Events take more memory than the keys that they are about, so only a bounded number is built. */
+    private static boolean areFewEnough(long changes) {
+        return changes <= Applied.EVENTS_MAX;
     }
 
     private static long putBytes(State state, long first, long end) {

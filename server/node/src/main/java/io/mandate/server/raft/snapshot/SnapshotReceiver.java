@@ -108,12 +108,16 @@ final class SnapshotReceiver {
 
     private StoredSnapshot readBack(Path file, long senderTerm, boolean checked) {
         try (SnapshotReader reader = SnapshotReader.open(file, files.owner())) {
-            Keyspace counters = reader.readKeyspace(KeyspaceSnapshotReader.ofCountersOnly(), bytes -> {});
-            if (!checked) {
-                UncheckedHeader.requireFitsKeyspace(reader.stored(), counters);
-                UncheckedHeader.requireFitsSender(reader.stored(), counters, senderTerm);
-            }
+            requireWhole(reader, senderTerm, checked);
             return reader.stored();
+        }
+    }
+
+    private static void requireWhole(SnapshotReader reader, long senderTerm, boolean checked) {
+        Keyspace counters = reader.readKeyspace(KeyspaceSnapshotReader.ofCountersOnly(), bytes -> {});
+        if (!checked) {
+            UncheckedHeader.requireFitsKeyspace(reader.stored(), counters);
+            UncheckedHeader.requireFitsSender(reader.stored(), counters, senderTerm);
         }
     }
 }
