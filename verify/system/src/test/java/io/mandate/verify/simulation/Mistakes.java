@@ -22,6 +22,17 @@ public final class Mistakes {
         }
     }
 
+    /** The rule that the method states never agrees. */
+    public static final class AlwaysFalse {
+        private AlwaysFalse() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.Return(readOnly = false) boolean agrees) {
+            agrees = false;
+        }
+    }
+
     /** The method does nothing. */
     public static final class Nothing {
         private Nothing() {}

@@ -7,6 +7,9 @@ import java.io.InputStream;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import net.bytebuddy.ByteBuddy;
@@ -18,20 +21,36 @@ import net.bytebuddy.dynamic.ClassFileLocator;
  * so the other tests do not notice.
  */
 public final class MutatedSimulation {
+    /**
+     * One method that does something else.
+     *
+     * @param type the class that has the method
+     * @param mistake the {@link Advice} that makes it wrong
+     */
+    public record Mutation(String type, String method, Class<?> mistake) {}
+
     private final Constructor<?> constructor;
     private final Method run;
     private final Method violation;
+
+    /** With one {@link Mutation}. */
+    public MutatedSimulation(Class<?> simulation, String type, String method, Class<?> mistake) {
+        this(simulation, List.of(new Mutation(type, method, mistake)));
+    }
 
     /**
      * Creates the simulation.
      *
      * @param simulation has a constructor with a seed, and a method {@code run} whose result has a {@code violation}
-     * @param type the class that has the method
-     * @param mistake the {@link Advice} that makes it wrong
+     * @param mutations each of another class; several if two rules guard against the same mistake
      */
-    public MutatedSimulation(Class<?> simulation, String type, String method, Class<?> mistake) {
+    public MutatedSimulation(Class<?> simulation, List<Mutation> mutations) {
         try {
-            ClassLoader loader = new Loader(type, mutate(type, method, mistake));
+            Map<String, byte[]> classes = new HashMap<>();
+            for (Mutation mutation : mutations) {
+                classes.put(mutation.type(), mutate(mutation.type(), mutation.method(), mutation.mistake()));
+            }
+            ClassLoader loader = new Loader(classes);
             Class<?> mutated = loader.loadClass(simulation.getName());
             this.constructor = mutated.getDeclaredConstructor(long.class);
             this.run = mutated.getDeclaredMethod("run");
@@ -67,14 +86,12 @@ public final class MutatedSimulation {
         }
     }
 
-    /** Loads the project's classes again, one of them from other bytes. */
+    /** Loads the project's classes again, some of them from other bytes. */
     private static final class Loader extends ClassLoader {
-        private final String mutatedName;
-        private final byte[] mutated;
+        private final Map<String, byte[]> mutated;
 
-        Loader(String mutatedName, byte[] mutated) {
+        Loader(Map<String, byte[]> mutated) {
             super(MutatedSimulation.class.getClassLoader());
-            this.mutatedName = mutatedName;
             this.mutated = mutated;
         }
 
@@ -88,7 +105,7 @@ public final class MutatedSimulation {
                 if (!name.startsWith("io.mandate.")) {
                     return super.loadClass(name, resolve);
                 }
-                byte[] bytes = name.equals(mutatedName) ? mutated : read(name);
+                byte[] bytes = mutated.containsKey(name) ? mutated.get(name) : read(name);
                 return defineClass(name, bytes, 0, bytes.length);
             }
         }

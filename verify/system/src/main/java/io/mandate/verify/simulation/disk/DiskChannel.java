@@ -1,5 +1,6 @@
 package io.mandate.verify.simulation.disk;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,13 +32,13 @@ final class DiskChannel extends FileChannel {
     @Override
     public int read(ByteBuffer to, long at) {
         disk.step();
-        int count = content.read(to, (int) at);
+        int count = disk.read(content, to, at);
         return count == 0 ? -1 : count;
     }
 
     @Override
-    public int write(ByteBuffer from) {
-        disk.step();
+    public int write(ByteBuffer from) throws IOException {
+        disk.change();
         int count = from.remaining();
         content.write(from, position);
         position += count;
@@ -51,14 +52,14 @@ final class DiskChannel extends FileChannel {
     }
 
     @Override
-    public void force(boolean metaData) {
-        disk.step();
+    public void force(boolean metaData) throws IOException {
+        disk.change();
         force.run();
     }
 
     @Override
-    public FileChannel truncate(long size) {
-        disk.step();
+    public FileChannel truncate(long size) throws IOException {
+        disk.change();
         content.truncate((int) size);
         return this;
     }

@@ -27,7 +27,21 @@ final class FileContent {
         }
     }
 
+    /** A bit that is read other than it was written. */
+    private static final class Flip {
+        final int position;
+        final int mask;
+        Runnable whenRead;
+
+        Flip(int position, int mask, Runnable whenRead) {
+            this.position = position;
+            this.mask = mask;
+            this.whenRead = whenRead;
+        }
+    }
+
     private final List<Change> unforced = new ArrayList<>();
+    private final List<Flip> flips = new ArrayList<>();
     private byte[] bytes = {};
     private int size;
 
@@ -35,11 +49,56 @@ final class FileContent {
         return size;
     }
 
-    /** Reads what is there from a position on, as much as fits; returns the number of bytes. */
-    int read(ByteBuffer into, int position) {
+    /**
+     * Reads what is there from a position on, as much as fits; returns the number of bytes.
+     *
+     * @param asWritten whether flipped bits are read as they were
+     */
+    int read(ByteBuffer into, int position, boolean asWritten) {
+        int start = into.position();
         int count = Math.max(0, Math.min(into.remaining(), size - position));
         into.put(bytes, Math.min(position, size), count);
+        for (Flip flip : flips) {
+            if (!asWritten && flip.position >= position && flip.position < position + count) {
+                int at = start + flip.position - position;
+                into.put(at, (byte) (into.get(at) ^ flip.mask));
+                flip.whenRead.run();
+                flip.whenRead = () -> {};
+            }
+        }
         return count;
+    }
+
+    int usedBytes() {
+        int used = size;
+        while (used > 0 && bytes[used - 1] == 0) {
+            used--;
+        }
+        return used;
+    }
+
+    void flip(int position, int bit, Runnable whenRead) {
+        flips.add(new Flip(position, 1 << bit, whenRead));
+    }
+
+    boolean hasFlippedBits() {
+        return !flips.isEmpty();
+    }
+
+    /** The loss is durable, and so is the rest of the file. */
+    void loseTail(int position, boolean zeroed) {
+        int sizeBefore = size;
+        truncate(position);
+        size = zeroed ? sizeBefore : size;
+        force();
+    }
+
+    /** A durable copy of what was written. */
+    FileContent copy() {
+        FileContent copy = new FileContent();
+        copy.bytes = Arrays.copyOf(bytes, size);
+        copy.size = size;
+        return copy;
     }
 
     void write(ByteBuffer from, int position) {
@@ -66,6 +125,9 @@ final class FileContent {
 
     private void apply(Change change, byte[] written) {
         int end = change.position + written.length;
+        if (!flips.isEmpty()) {
+            flips.removeIf(flip -> flip.position >= change.position && (written.length == 0 || flip.position < end));
+        }
         if (written.length == 0) {
             Arrays.fill(bytes, Math.min(end, size), size, (byte) 0);
             size = Math.min(size, end);

@@ -82,26 +82,26 @@ public final class LogDirectory implements LogDisk {
         }
 
         @Override
-        public void write(ByteBuffer bytes, long position) {
-            disk.step();
+        public void write(ByteBuffer bytes, long position) throws IOException {
+            disk.change();
             content.write(bytes, (int) position);
         }
 
         @Override
         public void read(ByteBuffer into, long position) {
-            content.read(into, (int) position);
+            disk.read(content, into, position);
         }
 
         @Override
-        public void force() {
+        public void force() throws IOException {
             beforeForce.run();
-            disk.step();
+            disk.change();
             content.force();
         }
 
         @Override
-        public void truncate(long size) {
-            disk.step();
+        public void truncate(long size) throws IOException {
+            disk.change();
             content.truncate((int) size);
         }
 

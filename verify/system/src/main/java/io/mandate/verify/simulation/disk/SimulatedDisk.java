@@ -1,6 +1,7 @@
 package io.mandate.verify.simulation.disk;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,11 @@ public final class SimulatedDisk extends FileSystem {
     /** A content can have several names. */
     record RegularFile(FileContent content) implements Node {}
 
+    /** Lets a change of a file fail. */
+    public interface Failure {
+        void check() throws IOException;
+    }
+
     /** By path, sorted. */
     final SortedMap<String, Node> nodes = new TreeMap<>();
 
@@ -39,6 +46,8 @@ public final class SimulatedDisk extends FileSystem {
 
     private final DiskProvider provider = new DiskProvider(this);
     private Runnable beforeEachCall = () -> {};
+    private Failure beforeEachChange = () -> {};
+    private boolean readsAsWritten;
     /** Deleted files by name, for {@link #linkWithoutComparing}; null without it. */
     private @Nullable Map<String, Node> deleted;
 
@@ -50,6 +59,25 @@ public final class SimulatedDisk extends FileSystem {
     /** Sets the action that runs before each call. If it throws, the caller gets the exception instead of the call. */
     public void beforeEachCall(Runnable step) {
         beforeEachCall = step;
+    }
+
+    /** Sets what is asked before each write, truncation and fsync of a file. */
+    public void beforeEachChange(Failure failure) {
+        beforeEachChange = failure;
+    }
+
+    /** Lets a witness read what was written, whichever bits have flipped since. */
+    public <T> T asWritten(Supplier<T> reader) {
+        readsAsWritten = true;
+        try {
+            return reader.get();
+        } finally {
+            readsAsWritten = false;
+        }
+    }
+
+    int read(FileContent content, ByteBuffer into, long position) {
+        return content.read(into, (int) position, readsAsWritten);
     }
 
     /**
@@ -112,6 +140,12 @@ public final class SimulatedDisk extends FileSystem {
 
     void step() {
         beforeEachCall.run();
+    }
+
+    /** A step that changes a file. */
+    void change() throws IOException {
+        step();
+        beforeEachChange.check();
     }
 
     @Override

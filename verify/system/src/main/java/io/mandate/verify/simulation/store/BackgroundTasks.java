@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
 
-/** The thread of a process for snapshots and old entries, in virtual time. */
+/** A thread of a process that uses the disk, in virtual time. It waits while the disk is slow or hangs. */
 final class BackgroundTasks implements Executor {
     private final Environment environment;
     private final Machine machine;
@@ -26,13 +26,21 @@ final class BackgroundTasks implements Executor {
     }
 
     private void runNext() {
+        long slowNanos = machine.health().slowNanos();
         long nanos = environment.random.nextLong(environment.conditions().backgroundNanosMax());
-        machine.later(process, nanos, () -> {
-            waiting.element().run();
-            waiting.remove();
-            if (!waiting.isEmpty()) {
-                runNext();
-            }
-        });
+        machine.later(process, nanos + slowNanos, () -> run(slowNanos));
+    }
+
+    private void run(long fsyncNanos) {
+        long hangNanos = machine.health().hangNanos();
+        if (hangNanos > 0) {
+            machine.later(process, hangNanos, () -> run(fsyncNanos + hangNanos));
+            return;
+        }
+        process.loop().runBeside(fsyncNanos, waiting.element());
+        waiting.remove();
+        if (!waiting.isEmpty()) {
+            runNext();
+        }
     }
 }

@@ -1,13 +1,23 @@
 package io.mandate.verify.simulation.store;
 
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.raft.Members;
 import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.verify.simulation.timeline.Timeline;
+import io.netty.buffer.ByteBuf;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -15,37 +25,116 @@ import org.jspecify.annotations.Nullable;
 
 /** What the machines of a store have in common: time, chance, the network between them, and the witnesses. */
 final class Environment {
+    static final long MILLIS = 1_000_000;
+
+    /**
+     * How a store begins.
+     *
+     * @param generation the number of stores before it, which were lost
+     * @param wallMicros the time since 1970 at its start
+     * @param restored what its first members are restored from; null if they begin empty
+     */
+    record Origin(
+            int generation,
+            int machines,
+            long wallMicros,
+            @Nullable StoreCopy restored) {
+        private static final Instant FIRST_START = Instant.parse("2027-01-01T00:00:00Z");
+
+        static Origin first(int machines) {
+            return new Origin(0, machines, TimeUnit.SECONDS.toMicros(FIRST_START.getEpochSecond()), null);
+        }
+
+        /** The numbers of keys and leases begin here, so that no client takes those of a lost store for its own. */
+        int firstNumber() {
+            return generation * 100_000;
+        }
+    }
+
+    /** Sees each frame of messages that a node takes from another. */
+    interface FrameObserver {
+        void received(Machine from, NodeProcess to, ByteBuf frame);
+    }
+
     private record Direction(long from, long to) {}
 
     final Timeline timeline;
     final SplittableRandom random;
     final RaftSettings settings;
+    final MemoryBudget memory;
+    final Origin origin;
 
     /** The length of the longest value: in some seeds a snapshot, or an entry, needs several messages. */
     final int valueBytesMax;
 
+    /** What a file of the log must have room for. */
+    final int entryBytesMax;
+
     /** By member id. */
     private final Map<Long, Machine> machines = new TreeMap<>();
 
+    private List<Machine> machineList = List.of();
+    private final Set<Long> replaced = new HashSet<>();
+    private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     final List<GroupWitness> witnesses;
     private final Set<Direction> cuts = new HashSet<>();
     private Conditions conditions;
     private boolean faulty = true;
+    private boolean spared;
+    private FrameObserver frames = (from, to, frame) -> {};
 
     /** The machine whose node does something now. */
     private @Nullable Machine active;
 
-    Environment(Timeline timeline, SplittableRandom random, int machineCount, RaftSettings settings) {
+    Environment(Timeline timeline, SplittableRandom random, RaftSettings settings, Profile profile, Origin origin) {
         this.timeline = timeline;
         this.random = random;
         this.settings = settings;
-        this.valueBytesMax = random.nextInt(30) == 0 ? 400_000 : 20;
+        this.origin = origin;
+        this.valueBytesMax = profile != Profile.MEMORY && random.nextInt(30) == 0 ? 400_000 : 20;
+        this.entryBytesMax = profile == Profile.MEMORY ? 2 * settings.requestBytesMax() : 4 * valueBytesMax;
+        this.memory = profile == Profile.MEMORY
+                ? LargeRequests.budget(random, settings.groups())
+                : MemoryBudget.ofHeap(1L << 30);
         this.conditions = Conditions.random(random);
         this.witnesses = IntStream.range(0, settings.groups())
-                .mapToObj(group -> new GroupWitness(timeline, group))
+                .mapToObj(group -> new GroupWitness(
+                        timeline,
+                        group,
+                        profile != Profile.MEMORY || group < settings.groups() - 1,
+                        origin.restored() != null))
                 .toList();
-        Set<Long> first = LongStream.rangeClosed(1, machineCount).boxed().collect(Collectors.toSet());
-        first.forEach(id -> machines.put(id, new Machine(this, id, first, true)));
+        Map<Long, String> first = LongStream.rangeClosed(1, origin.machines())
+                .boxed()
+                .collect(Collectors.toMap(id -> id, Machine::peerUrl));
+        LongStream.rangeClosed(1, origin.machines()).forEach(id -> put(new Machine(this, id, first, true)));
+        StoreCopy restored = origin.restored();
+        if (restored != null) {
+            machineList.forEach(restored::restoreOn);
+        }
+    }
+
+    private void put(Machine machine) {
+        machines.put(machine.id(), machine);
+        machineList = List.copyOf(machines.values());
+    }
+
+    /** The time since 1970, by a correct clock. */
+    long wallMicros() {
+        return origin.wallMicros() + TimeUnit.NANOSECONDS.toMicros(timeline.nowNanos());
+    }
+
+    /** Whether the store may serve: one that was restored must first have raised its revisions. */
+    boolean hasRecovered() {
+        return origin.restored() == null || witnesses.stream().allMatch(GroupWitness::hasRecovered);
+    }
+
+    void count(Fault fault) {
+        faults.merge(fault, 1L, Long::sum);
+    }
+
+    Map<Fault, Long> faults() {
+        return faults;
     }
 
     Conditions conditions() {
@@ -53,7 +142,29 @@ final class Environment {
     }
 
     List<Machine> machines() {
-        return List.copyOf(machines.values());
+        return machineList;
+    }
+
+    /** The members that were decided last, as far as a running node knows. */
+    List<Machine> members() {
+        return machineList.stream()
+                .map(Machine::process)
+                .filter(Objects::nonNull)
+                .map(process -> process.driver().members().members())
+                .max(Comparator.comparing(Members::version))
+                .map(latest -> machineList.stream()
+                        .filter(machine -> latest.contains(machine.id()))
+                        .toList())
+                .orElse(machineList);
+    }
+
+    /** The machine whose node leads a group in the latest term, if one holds that it does. */
+    Optional<Machine> leaderOf(int group) {
+        return machineList.stream()
+                .flatMap(machine -> machine.status(group).stream())
+                .filter(ReplicaStatus::isLeader)
+                .max(Comparator.comparingLong(ReplicaStatus::term))
+                .map(leader -> machines.get(leader.memberId()));
     }
 
     /** A member's machine; null if it does not exist yet. */
@@ -67,15 +178,53 @@ final class Environment {
     }
 
     /** Starts a machine that was added to the others. */
-    void add(long id, Set<Long> members) {
-        Machine added = new Machine(this, id, members, false);
-        machines.put(id, added);
+    Machine add(long id, Members members) {
+        Machine added = new Machine(this, id, members.peerUrls(), false);
+        put(added);
         added.start();
+        return added;
+    }
+
+    /** Another member has taken the place of this one. */
+    void replaced(Machine lost) {
+        replaced.add(lost.id());
+        machines.remove(lost.id());
+        machineList = List.copyOf(machines.values());
+    }
+
+    boolean wasReplaced(long id) {
+        return replaced.contains(id);
     }
 
     /** Cuts one direction between two machines. */
     void cut(long from, long to) {
-        cuts.add(new Direction(from, to));
+        if (from != to && cuts.add(new Direction(from, to))) {
+            count(Fault.NETWORK_CUTS);
+        }
+    }
+
+    /** @param oneWay whether the machine still hears the others */
+    void cutOff(Machine machine, boolean oneWay) {
+        for (Machine other : machineList) {
+            cut(machine.id(), other.id());
+            if (!oneWay) {
+                cut(other.id(), machine.id());
+            }
+        }
+    }
+
+    /** Heals both directions between two machines. */
+    void join(long one, long other) {
+        cuts.remove(new Direction(one, other));
+        cuts.remove(new Direction(other, one));
+    }
+
+    void observeFrames(FrameObserver observer) {
+        frames = observer;
+    }
+
+    FrameObserver frames() {
+        return frames;
     }
 
     boolean isCut(long from, long to) {
@@ -86,9 +235,9 @@ final class Environment {
         cuts.clear();
     }
 
-    /** From now on everything is quick, and nothing is lost or crashes. */
+    /** From now on everything is quick, and nothing is lost or crashes. Faulty disks stay as they are. */
     void heal() {
-        timeline.tell(() -> "everything heals");
+        timeline.tell(() -> "the network heals, and the crashes end");
         faulty = false;
         healNetwork();
         conditions = Conditions.FAIR;
@@ -97,6 +246,15 @@ final class Environment {
 
     boolean isFaulty() {
         return faulty;
+    }
+
+    /** Whether no new fault may begin for the moment. */
+    boolean isSpared() {
+        return spared;
+    }
+
+    void spare(boolean fromNowOn) {
+        spared = fromNowOn;
     }
 
     /** Runs {@code arrival} after the way from one machine to another, or {@code lost} if that is cut by then. */
@@ -120,8 +278,11 @@ final class Environment {
     void runOn(Machine machine, Runnable action) {
         Machine before = active;
         active = machine;
-        action.run();
-        active = before;
+        try {
+            action.run();
+        } finally {
+            active = before;
+        }
     }
 
     /** A node has logged a line. */

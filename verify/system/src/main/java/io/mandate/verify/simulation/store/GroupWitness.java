@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,7 @@ final class GroupWitness {
 
     /** Notified of each lease that ends, by the leader that has ended it. */
     interface LeaseObserver {
-        void ended(long leaseId, Leadership leader);
+        void ended(long leaseId, @Nullable Leadership leader);
     }
 
     /** @param term the latest that the replica knew which applied it first: it was committed in that one or before */
@@ -64,6 +63,8 @@ final class GroupWitness {
     /** After every so many entries, the contents of the replicas are compared. */
     private static final long COMPARED_ENTRIES = 16;
 
+    private static final long NOT_RECOVERED = Long.MAX_VALUE;
+
     private final Timeline timeline;
     private final int group;
     private final Map<Long, Long> leaders = new HashMap<>();
@@ -77,22 +78,64 @@ final class GroupWitness {
     /** From index 1 on. */
     private final List<Committed> committed = new ArrayList<>();
 
-    /** The events from revision 2 on, one for each revision. */
+    /** The events from {@link #firstRevision} on, one for each revision. */
     private final List<Event> history = new ArrayList<>();
 
+    private final boolean keepsHistory;
+    private long firstRevision;
+    private long highestIndex;
+    private long highestTerm;
     private int snapshots;
     private LeaseObserver leases = (leaseId, leader) -> {};
 
-    GroupWitness(Timeline timeline, int group) {
+    /**
+     * Creates the witness of a group.
+     *
+     * @param keepsHistory false for a group with large requests, which have many events at one revision
+     * @param restored whether the group is from a backup
+     */
+    GroupWitness(Timeline timeline, int group, boolean keepsHistory, boolean restored) {
         this.timeline = timeline;
         this.group = group;
+        this.keepsHistory = keepsHistory;
+        this.firstRevision = restored ? NOT_RECOVERED : 2;
+        if (restored) {
+            committed.add(new Committed(new Content(new byte[Long.BYTES]), 0)); // no log has the restored entry
+        }
+    }
+
+    boolean keepsHistory() {
+        return keepsHistory;
+    }
+
+    boolean hasRecovered() {
+        return firstRevision != NOT_RECOVERED;
+    }
+
+    /** The revision of the first write of a client. */
+    long firstRevision() {
+        return firstRevision;
+    }
+
+    long nextRevision() {
+        return firstRevision + history.size();
+    }
+
+    /** The last index that any log has had. */
+    long highestIndex() {
+        return highestIndex;
+    }
+
+    /** The latest term that any replica has seen. */
+    long highestTerm() {
+        return highestTerm;
     }
 
     void observeLeases(LeaseObserver observer) {
         leases = observer;
     }
 
-    /** What was applied, from revision 2 on. */
+    /** What was applied, from {@link #firstRevision} on. */
     List<Event> history() {
         return history;
     }
@@ -157,6 +200,9 @@ final class GroupWitness {
         @Override
         public void restored() {
             snapshots++;
+            if (!hasRecovered() && !replica.keyspace().isRecovering()) {
+                firstRevision = replica.keyspace().revision() + 1;
+            }
         }
 
         @Override
@@ -166,21 +212,29 @@ final class GroupWitness {
 
         @Override
         public void applied(long term, List<Applied> batch) {
-            if (replica.keyspace().appliedIndex() % COMPARED_ENTRIES == 0) {
+            if (!keepsHistory) {
+                return;
+            }
+            // Listeners are also told in the middle of an entry, which the status does not count as applied yet.
+            long index = replica.keyspace().appliedIndex();
+            if (index % COMPARED_ENTRIES == 0 && index <= replica.status().appliedIndex()) {
                 compareContent();
             }
             for (Applied applied : batch) {
                 applied.events().forEach(this::applied);
                 for (Applied.LeaseChange change : applied.leaseChanges()) {
                     if (change instanceof Applied.LeaseEnded) {
-                        leases.ended(change.leaseId(), Objects.requireNonNull(leaderships.get(term)));
+                        leases.ended(change.leaseId(), leaderships.get(term));
                     }
                 }
             }
         }
 
         private void applied(Event event) {
-            int place = (int) event.revision() - 2;
+            if (event.revision() < firstRevision) {
+                return; // the recovery has ended a lease of the lost store
+            }
+            int place = Math.toIntExact(event.revision() - firstRevision);
             if (place == history.size()) {
                 history.add(event);
             } else if (place > history.size() || !isSame(event, history.get(place))) {
@@ -201,6 +255,8 @@ final class GroupWitness {
             SegmentLog opened = log;
             if (opened != null) {
                 ReplicaStatus status = replica.status();
+                highestTerm = Math.max(highestTerm, status.term());
+                highestIndex = Math.max(highestIndex, opened.lastIndex(group));
                 if (status.isLeader()) {
                     inspectLeader(opened, status.term());
                 }
@@ -209,7 +265,10 @@ final class GroupWitness {
         }
 
         private @Nullable Content entry(SegmentLog opened, long index) {
-            return opened.read(group, index).map(Content::new).orElse(null);
+            return machine.disk()
+                    .asWritten(() -> opened.read(group, index))
+                    .map(Content::new)
+                    .orElse(null);
         }
 
         private void inspectLeader(SegmentLog opened, long term) {
@@ -243,6 +302,9 @@ final class GroupWitness {
         }
 
         private void inspectApplied(SegmentLog opened, ReplicaStatus status) {
+            if (status.appliedIndex() == appliedIndex) {
+                return;
+            }
             long from = Math.max(appliedIndex + 1, opened.firstIndex(group));
             for (long index = from; index <= status.appliedIndex(); index++) {
                 Content entry = entry(opened, index);

@@ -20,10 +20,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,9 @@ final class HistoryClients {
     private final int group;
     private final List<Write> writes = new ArrayList<>();
     private final List<ClientOperation> reads = new ArrayList<>();
+
+    /** The writes that are sent once, with the nodes that have not answered them yet. */
+    private final Map<Write, NodeProcess> unanswered = new LinkedHashMap<>();
 
     /** The latest modification revisions that clients have seen, for comparisons. */
     private final Map<Integer, Long> seenRevisions = new HashMap<>();
@@ -169,24 +175,51 @@ final class HistoryClients {
 
     /** Calls a node, if it runs, from another thread of its process. */
     void call(Machine machine, Consumer<NodeProcess.Group> request) {
-        NodeProcess process = machine.process();
-        if (process != null) {
-            machine.later(
-                    process,
-                    environment.random.nextLong(environment.conditions().delayNanosMax()),
-                    () -> request.accept(process.group(group)));
-        }
+        machine.call(group, request);
+    }
+
+    /** One of the keys that are written without a lease. */
+    int anyKey() {
+        return environment.origin.firstNumber() + environment.random.nextInt(KEYS);
     }
 
     /** Writes to any of the keys, in half of the cases if it was not changed meanwhile. */
     void write(Machine machine) {
         call(machine, at -> {
-            int key = environment.random.nextInt(KEYS);
+            int key = anyKey();
             boolean compares = environment.random.nextBoolean();
             Write write = compares ? new Write(key, seenRevisions.getOrDefault(key, 0L)) : begin(key);
-            at.replica()
-                    .propose(Request.of(compares ? write.compareAndPut() : write.put(0)))
-                    .whenComplete(write::ended);
+            propose(at, write, compares ? write.compareAndPut() : write.put(0));
+        });
+    }
+
+    private CompletableFuture<Outcome> propose(NodeProcess.Group at, Write write, Command command) {
+        unanswered.put(write, at.process());
+        return at.replica().propose(Request.of(command)).whenComplete((answer, failure) -> {
+            unanswered.remove(write);
+            write.ended(answer, failure);
+        });
+    }
+
+    /** Writes, and then waits for a read barrier. Runs {@code served} if both succeed. */
+    void probe(Machine machine, Runnable served) {
+        call(machine, at -> {
+            Write write = begin(anyKey());
+            propose(at, write, write.put(0)).thenAccept(answer -> {
+                if (!(answer instanceof Outcome.Refused)) {
+                    at.replica().readBarrier().thenRun(served);
+                }
+            });
+        });
+    }
+
+    /** The nodes of these machines have answered all writes from before that time, if only with a failure. */
+    void requireAnswers(long beforeNanos, Predicate<Machine> healthy) {
+        unanswered.forEach((write, process) -> {
+            if (write.callNanos < beforeNanos && process.isRunning() && healthy.test(process.machine())) {
+                environment.timeline.violated(
+                        "Timeout", process.machine() + " has not answered " + write + " within the request timeout");
+            }
         });
     }
 
@@ -197,7 +230,7 @@ final class HistoryClients {
 
     void read(Machine machine) {
         call(machine, at -> {
-            int key = environment.random.nextInt(KEYS);
+            int key = anyKey();
             long callNanos = environment.timeline.nowNanos();
             Replica replica = at.replica();
             replica.readBarrier().thenRun(() -> {
@@ -212,7 +245,8 @@ final class HistoryClients {
     }
 
     /** Checks everything that the clients saw against what was applied. */
-    void check(List<Event> history) {
+    void check(GroupWitness witness) {
+        List<Event> history = witness.history();
         List<LogEntry> log = new ArrayList<>(history.size());
         Set<Long> values = new HashSet<>();
         for (Event event : history) {
@@ -231,7 +265,7 @@ final class HistoryClients {
                 operations.add(write.operation());
             }
         }
-        List<Violation> violations = HistoryChecker.check(log, 2, operations);
+        List<Violation> violations = HistoryChecker.check(log, witness.firstRevision(), operations);
         if (!violations.isEmpty()) {
             Violation first = violations.get(0);
             environment.timeline.violated(invariant(first.rule()), "group " + group + ": " + first);

@@ -4,7 +4,9 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of one group that hold leases: each renews its lease for a while, and then lets it expire. No lease ends
@@ -47,7 +49,7 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
 
     /** Requests a lease, and a key that ends with it. */
     void begin(Machine machine) {
-        long leaseId = leases.size() + 1L;
+        long leaseId = environment.origin.firstNumber() + leases.size() + 1L;
         long ttlMillis = 300 + environment.random.nextLong(1_500);
         long nowNanos = environment.timeline.nowNanos();
         Held held = new Held(ttlMillis * MILLIS, nowNanos + environment.random.nextLong(4_000 * MILLIS));
@@ -134,11 +136,12 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
     }
 
     @Override
-    public void ended(long leaseId, GroupWitness.Leadership leader) {
+    public void ended(long leaseId, GroupWitness.@Nullable Leadership ending) {
         Held held = leases.get(leaseId);
         if (held == null || held.endedNanos < Long.MAX_VALUE) {
             return;
         }
+        GroupWitness.Leadership leader = Objects.requireNonNull(ending);
         held.endedNanos = environment.timeline.nowNanos();
         environment.tell("lease " + leaseId, "has ended");
         requireSafe(leaseId, held);

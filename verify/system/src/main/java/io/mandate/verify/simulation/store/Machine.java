@@ -1,17 +1,28 @@
 package io.mandate.verify.simulation.store;
 
+import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.log.FailedLogException;
+import io.mandate.server.log.SegmentLog;
+import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.server.raft.host.RaftDriver;
+import io.mandate.verify.simulation.disk.DiskDamage;
+import io.mandate.verify.simulation.disk.LogDirectory;
 import io.mandate.verify.simulation.disk.SimulatedDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A machine with a disk and a node, which crashes, stands still, and comes back with what its disk has. */
@@ -22,6 +33,9 @@ final class Machine {
     static final int PORT = 2380;
 
     private static final long STOP_NANOS_MAX = 2_500_000_000L;
+
+    /** How a node reports an exception that it did not expect. */
+    private static final Pattern BUG = Pattern.compile("(java|io)\\.[\\w.$]+(Exception|Error)\\b");
 
     /** The disk has no power. */
     private static final class PowerCut extends RuntimeException {
@@ -35,11 +49,15 @@ final class Machine {
     private final Environment environment;
     private final long id;
     private final boolean founder;
-    private final Map<Long, InetSocketAddress> members = new TreeMap<>();
+    private final ReplicaOptions options;
     private final double clockRate;
     private final long clockOffsetNanos;
     private final SimulatedDisk disk = new SimulatedDisk();
+    private final DiskDamage damage = new DiskDamage(disk);
+    private final DiskHealth health;
     private boolean initialized;
+    private boolean damaged;
+    private boolean refusesToStart;
     private long diskCallsLeft = Long.MAX_VALUE;
     private boolean powered = true;
     private boolean retired;
@@ -52,15 +70,27 @@ final class Machine {
     /**
      * Creates a machine.
      *
-     * @param members the ids of all members that are known to it
+     * @param members the peer URLs of all members that are known to it, by id, with its own
      * @param founder whether the cluster begins with it; otherwise the others have added it
      */
-    Machine(Environment environment, long id, Set<Long> members, boolean founder) {
+    Machine(Environment environment, long id, Map<Long, String> members, boolean founder) {
         this.environment = environment;
         this.id = id;
         this.founder = founder;
-        members.forEach(member -> this.members.put(member, address(member)));
-        this.members.put(id, address(id));
+        this.health = new DiskHealth(environment);
+        Map<Long, InetSocketAddress> addresses = new TreeMap<>();
+        members.forEach((member, url) -> addresses.put(member, ClusterMember.address(url)));
+        this.options = new ReplicaOptions(
+                "node " + id,
+                environment.origin.generation() + 1L,
+                id,
+                addresses,
+                Objects.requireNonNull(addresses.get(id)),
+                disk.getPath("/data"),
+                false,
+                environment.settings,
+                "http",
+                null);
         this.clockRate = 1 + DRIFT_MAX * (2 * environment.random.nextDouble() - 1);
         this.clockOffsetNanos = environment.random.nextLong() >> 2;
         try {
@@ -71,19 +101,20 @@ final class Machine {
             throw new UncheckedIOException(impossible);
         }
         disk.beforeEachCall(this::diskCalled);
+        disk.beforeEachChange(health::beforeChange);
     }
 
     static String peerUrl(long member) {
         return "http://node-" + member + ":" + PORT;
     }
 
-    private static InetSocketAddress address(long member) {
-        return InetSocketAddress.createUnresolved("node-" + member, PORT);
+    String peerUrl() {
+        return options.peerUrl(options.ownAddress());
     }
 
-    /** The addresses of the members that the node knows at its start, by id. */
-    Map<Long, InetSocketAddress> members() {
-        return members;
+    /** What the node knows at its start. */
+    ReplicaOptions options() {
+        return options;
     }
 
     boolean isFounder() {
@@ -112,8 +143,21 @@ final class Machine {
         return disk;
     }
 
-    Path data() {
-        return disk.getPath("/data");
+    DiskDamage damage() {
+        return damage;
+    }
+
+    DiskHealth health() {
+        return health;
+    }
+
+    /** A node whose files are damaged may end, and may refuse to start. */
+    void setDamaged(boolean fromNowOn) {
+        damaged = fromNowOn;
+    }
+
+    boolean refusesToStart() {
+        return refusesToStart;
     }
 
     /** Whether a node has created its log on the disk. */
@@ -121,8 +165,18 @@ final class Machine {
         return initialized;
     }
 
-    void initialize() {
-        initialized = true;
+    /** @param beforeForce runs before each fsync of a file */
+    SegmentLog openLog(Runnable beforeForce) {
+        try {
+            SegmentLog log = new SegmentLog(
+                    new LogDirectory(disk, "/data/log", beforeForce),
+                    new SegmentLogOptions(
+                            environment.settings.groups(), (16 << 10) + environment.entryBytesMax, 2, !initialized));
+            initialized = true;
+            return log;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /** The machine's monotonic clock. */
@@ -136,21 +190,60 @@ final class Machine {
         return process;
     }
 
+    /** Of the running node's replica of a group. */
+    Optional<ReplicaStatus> status(int group) {
+        return Optional.ofNullable(process)
+                .map(running -> running.driver().replicas().get(group).status());
+    }
+
+    /** Calls the node, if it runs, from another thread of its process. */
+    void call(int group, Consumer<NodeProcess.Group> request) {
+        NodeProcess called = process;
+        if (called != null) {
+            long nanos = environment.random.nextLong(environment.conditions().delayNanosMax());
+            later(called, nanos, () -> request.accept(called.group(group)));
+        }
+    }
+
     /** Starts a node, if none runs. */
     void start() {
-        if (process != null || retired) {
+        if (process != null || retired || refusesToStart || health.hangs()) {
             return;
         }
         environment.tell(this, "starts");
         powered = true;
+        health.started();
         try {
             NodeProcess starting = new NodeProcess(environment, this);
             process = starting;
             environment.runOn(this, starting::start);
         } catch (RuntimeException | AssertionError failed) {
             if (powered) {
-                environment.timeline.violated("Recovery", this + " cannot start: " + failed);
+                notStarted(failed);
             }
+        }
+    }
+
+    private void notStarted(Throwable failed) {
+        if (damaged && failed instanceof DamagedFileException) {
+            refusesToStart = true;
+            end("refuses to start: " + failed.getMessage(), true);
+        } else if (health.fails() && (failed instanceof UncheckedIOException || failed instanceof FailedLogException)) {
+            end("cannot start: " + failed.getMessage(), true);
+        } else {
+            environment.timeline.violated("Recovery", this + " cannot start: " + failed);
+        }
+    }
+
+    /** A node has given up. Only a faulty disk is a reason for that, and it must say so. */
+    void failed(NodeProcess failed, String reason) {
+        if (!powered) {
+            return;
+        }
+        if ((damaged || health.hasFailed()) && !BUG.matcher(reason).lookingAt()) {
+            later(failed, 0, () -> end("ends: " + reason, true));
+        } else {
+            environment.timeline.violated("No Failure", this + " failed: " + reason);
         }
     }
 
@@ -165,38 +258,62 @@ final class Machine {
         start();
     }
 
-    /** The node hands over what it leads, completes the writes that it has held, fails the rest, and ends. */
-    void stop() {
+    /**
+     * The node hands over what it leads, completes the writes that it has held, fails the rest, and ends.
+     *
+     * @param ended runs then, unless the node has crashed before
+     */
+    void stop(Runnable ended) {
         NodeProcess stopping = process;
         if (stopping != null) {
             environment.tell(this, "stops");
-            later(stopping, STOP_NANOS_MAX, this::kill);
+            later(stopping, STOP_NANOS_MAX, () -> {
+                kill();
+                ended.run();
+            });
             RaftDriver driver = stopping.driver();
             stopping.loop()
                     .execute(() -> driver.handOver()
                             .thenCompose(done -> driver.drain())
                             .thenCompose(done -> driver.stop())
-                            .thenRun(() -> later(stopping, 0, this::kill)));
+                            .thenRun(() -> later(stopping, 0, () -> {
+                                stopping.closeLog();
+                                end("has stopped", true);
+                                environment.count(Fault.ORDERLY_STOPS);
+                                ended.run();
+                            })));
         }
     }
 
     /** The node was removed from the cluster, and ends for ever. */
     void retire() {
         retired = true;
-        kill();
+        end("ends for ever", true);
+    }
+
+    boolean isRetired() {
+        return retired;
     }
 
     /** The process ends, and what it has written stays. */
     void kill() {
+        countIfRunning(Fault.KILLS);
         end("is killed", true);
     }
 
     /** What was not forced may be lost, and nobody is told that the node is gone. */
     void losePower() {
+        countIfRunning(Fault.POWER_FAILURES);
         end("loses power", false);
         powered = false;
         diskCallsLeft = Long.MAX_VALUE;
         disk.powerFailed(environment.random);
+    }
+
+    private void countIfRunning(Fault fault) {
+        if (process != null) {
+            environment.count(fault);
+        }
     }
 
     private void end(String how, boolean noticed) {
@@ -204,6 +321,7 @@ final class Machine {
         if (ended != null) {
             environment.tell(this, how);
             process = null;
+            ended.ended();
             environment.machines().forEach(other -> {
                 NodeProcess running = other.process;
                 if (running != null) {
@@ -217,6 +335,7 @@ final class Machine {
         environment.tell(this, "stands still for " + nanos / 1_000_000 + " ms");
         long nowNanos = environment.timeline.nowNanos();
         if (nowNanos >= pausedUntilNanos) {
+            countIfRunning(Fault.PAUSES);
             pausedUntilNanos = nowNanos + nanos;
             pauses.add(new Pause(nowNanos, pausedUntilNanos));
         }
@@ -251,6 +370,6 @@ final class Machine {
 
     @Override
     public String toString() {
-        return "node " + id;
+        return options.node();
     }
 }

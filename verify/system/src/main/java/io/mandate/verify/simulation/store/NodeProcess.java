@@ -4,24 +4,24 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
 import io.mandate.raft.Configuration;
+import io.mandate.server.backup.RecoveryFinisher;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.log.SegmentLog;
-import io.mandate.server.log.SegmentLogOptions;
-import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftDriver;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.watch.WatchHub;
 import io.mandate.server.watch.WatchLimits;
-import io.mandate.verify.simulation.disk.LogDirectory;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A process of the server on a machine, from its start to its end: everything that {@code Node} assembles but the ports
@@ -33,8 +33,18 @@ final class NodeProcess {
 
     private static final long PUBLISH_RETRY_NANOS = 200_000_000;
 
-    /** A replica with the parts that serve its clients. */
-    record Group(NodeProcess process, RaftReplica replica, WatchHub hub, LeaseKeeper keeper, GroupWitness.View view) {}
+    /**
+     * A replica with the parts that serve its clients.
+     *
+     * @param memory null unless the group gets large requests
+     */
+    record Group(
+            NodeProcess process,
+            RaftReplica replica,
+            WatchHub hub,
+            LeaseKeeper keeper,
+            GroupWitness.View view,
+            @Nullable MemoryWitness memory) {}
 
     private final Environment environment;
     private final Machine machine;
@@ -42,24 +52,17 @@ final class NodeProcess {
     private final ProcessNetwork network;
     private final ReplicaOptions options;
     private final RaftDriver driver;
+    private final RecoveryFinisher recoveries;
     private final List<Group> groups = new ArrayList<>();
+    private @Nullable SegmentLog log;
+    private long endedNanos = Long.MAX_VALUE;
 
     NodeProcess(Environment environment, Machine machine) {
         this.environment = environment;
         this.machine = machine;
         this.loop = new VirtualLoop(environment, machine, this);
         this.network = new ProcessNetwork(environment, machine, this);
-        this.options = new ReplicaOptions(
-                machine.toString(),
-                1,
-                machine.id(),
-                machine.members(),
-                Objects.requireNonNull(machine.members().get(machine.id())),
-                machine.data(),
-                false,
-                environment.settings,
-                "http",
-                null);
+        this.options = machine.options();
         this.driver = RaftDriver.create(
                 options,
                 PeerVersions.SUPPORTED,
@@ -68,7 +71,11 @@ final class NodeProcess {
                 new BackgroundTasks(environment, machine, this),
                 new BackgroundTasks(environment, machine, this),
                 environment.random.split(),
-                MemoryBudget.ofHeap(1L << 30));
+                environment.memory);
+        this.recoveries = new RecoveryFinisher(
+                driver.replicas(),
+                () -> Instant.EPOCH.plus(environment.wallMicros(), ChronoUnit.MICROS),
+                millis -> task -> machine.later(this, millis * Environment.MILLIS, task));
     }
 
     /** Restores what the disk has, and joins the others. */
@@ -79,21 +86,20 @@ final class NodeProcess {
             WatchHub hub = new WatchHub(replica::keyspace, WATCHES, loop::nanoTime);
             replica.addListener(hub);
             LeaseKeeper keeper = new LeaseKeeper(replica, loop::nanoTime);
-            GroupWitness.View view = environment.witnesses.get(replica.group()).view(machine, replica);
-            groups.add(new Group(this, replica, hub, keeper, view));
+            GroupWitness witness = environment.witnesses.get(replica.group());
+            MemoryWitness memory = witness.keepsHistory() ? null : new MemoryWitness(environment, machine, replica);
+            if (memory != null) {
+                replica.addListener(memory);
+            }
+            groups.add(new Group(this, replica, hub, keeper, witness.view(machine, replica), memory));
             hub.start(watchLoop);
             keeper.start(leaseLoop);
         }
-        SegmentLog log = openLog();
-        groups.forEach(group -> group.view().opened(log));
-        machine.initialize();
-        driver.start(
-                log,
-                machine.isFounder()
-                        ? new Configuration(
-                                List.copyOf(machine.members().keySet()), List.of(), Members.initial(options))
-                        : Configuration.EMPTY);
-        driver.failure().thenAccept(loop::failed);
+        SegmentLog opened = machine.openLog(loop::force);
+        log = opened;
+        groups.forEach(group -> group.view().opened(opened));
+        driver.start(opened, machine.isFounder() ? Members.initialConfiguration(options) : Configuration.EMPTY);
+        driver.failure().thenAccept(reason -> machine.failed(this, reason));
         network.connect();
         groups.forEach(this::publish);
     }
@@ -101,25 +107,33 @@ final class NodeProcess {
     /** Tells a group the member's name, until it knows it. */
     private void publish(Group group) {
         Member self = new Member(machine.id(), machine.toString(), List.of(), List.of("client-" + machine.id()));
-        group.replica().propose(Request.of(new Command.PublishMember(self))).whenComplete((published, failure) -> {
-            if (failure != null) {
-                machine.later(this, PUBLISH_RETRY_NANOS, () -> publish(group));
-            }
-        });
+        group.replica()
+                .propose(Request.of(new Command.PublishMember(self)))
+                .thenCompose(published -> recoveries.finish(group.replica().group()))
+                .whenComplete((recovered, failure) -> {
+                    if (failure != null) {
+                        machine.later(this, PUBLISH_RETRY_NANOS, () -> publish(group));
+                    }
+                });
     }
 
-    private SegmentLog openLog() {
-        try {
-            return new SegmentLog(
-                    new LogDirectory(machine.disk(), "/data/log", loop::force),
-                    new SegmentLogOptions(
-                            environment.settings.groups(),
-                            (16 << 10) + 4 * environment.valueBytesMax,
-                            2,
-                            !machine.isInitialized()));
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+    /** Whether the node holds that its log of a group may lack something that it has acknowledged. */
+    boolean isInDoubt(int group) {
+        return log != null && EntryCodec.readBallot(log.note(group)).hasDoubt();
+    }
+
+    /** The last step of an orderly stop. */
+    void closeLog() {
+        Objects.requireNonNull(log).close();
+    }
+
+    void ended() {
+        endedNanos = environment.timeline.nowNanos();
+    }
+
+    /** Whether the process has run until that time. */
+    boolean ranUntil(long nanos) {
+        return nanos <= endedNanos;
     }
 
     Machine machine() {
@@ -155,8 +169,14 @@ final class NodeProcess {
         try {
             environment.runOn(machine, action);
         } catch (RuntimeException | AssertionError bug) {
-            loop.failed(bug.toString());
+            machine.failed(this, bug.toString());
         }
-        groups.forEach(group -> group.view().inspect());
+        for (Group group : groups) {
+            group.view().inspect();
+            MemoryWitness memory = group.memory();
+            if (memory != null) {
+                memory.inspect();
+            }
+        }
     }
 }

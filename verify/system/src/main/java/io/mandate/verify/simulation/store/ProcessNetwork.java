@@ -54,7 +54,7 @@ final class ProcessNetwork implements PeerNetwork {
         this.environment = environment;
         this.machine = machine;
         this.process = process;
-        machine.members().keySet().stream()
+        machine.options().peers().keySet().stream()
                 .filter(member -> member != machine.id())
                 .forEach(member -> links.put(member, new Link()));
         this.meters = new TransportMeters(links.keySet());
@@ -82,7 +82,7 @@ final class ProcessNetwork implements PeerNetwork {
             return;
         }
         if (other != null && !cut && other.driver().peers().mayConnect(machine.id())) {
-            other.driver().peers().isAt(machine.id(), Machine.peerUrl(machine.id()));
+            other.driver().peers().isAt(machine.id(), machine.peerUrl());
             link.other = other;
             process.driver().execute(() -> process.driver().connected(member));
             return;
@@ -223,8 +223,18 @@ final class ProcessNetwork implements PeerNetwork {
                 machine.id(),
                 other.machine().id(),
                 process.loop().blockedNanos(),
-                () -> other.loop().execute(arrival),
+                ifSent(() -> other.loop().execute(arrival)),
                 lost);
+    }
+
+    /** What a blocked loop sends never leaves if the process ends before the disk has answered. */
+    private Runnable ifSent(Runnable arrival) {
+        long sentNanos = environment.timeline.nowNanos() + process.loop().blockedNanos();
+        return () -> {
+            if (process.ranUntil(sentNanos)) {
+                arrival.run();
+            }
+        };
     }
 
     @Override
@@ -243,8 +253,13 @@ final class ProcessNetwork implements PeerNetwork {
                 machine.id(),
                 member,
                 process.loop().blockedNanos(),
-                () -> other.loop().execute(() -> other.driver().receive(machine.id(), messages.duplicate())));
+                ifSent(() -> other.loop().execute(() -> arrive(other, messages))));
         return true;
+    }
+
+    private void arrive(NodeProcess other, ByteBuf messages) {
+        other.driver().receive(machine.id(), messages.duplicate());
+        environment.frames().received(machine, other, messages.duplicate());
     }
 
     @Override

@@ -44,7 +44,7 @@ final class SessionClient {
             if (stopped.getAsBoolean()) {
                 return;
             }
-            HistoryClients.Write write = clients.begin(environment.random.nextInt(HistoryClients.KEYS));
+            HistoryClients.Write write = clients.begin(clients.anyKey());
             Request request = new Request(write.put(0), new Request.RequestId(SESSION_ID, ++sequence));
             new Attempts(request, write::answered).send();
         });

@@ -19,6 +19,7 @@ final class VirtualLoop implements NodeLoop {
     private boolean scheduled;
     private boolean running;
     private long blockedNanos;
+    private long behindNanos;
     private long freeNanos;
 
     VirtualLoop(Environment environment, Machine machine, NodeProcess process) {
@@ -30,7 +31,19 @@ final class VirtualLoop implements NodeLoop {
     /** The disk is being forced, by this loop or by another thread. */
     void force() {
         if (running) {
-            blockedNanos += environment.random.nextLong(environment.conditions().forceNanosMax());
+            blockedNanos += environment.random.nextLong(environment.conditions().forceNanosMax())
+                    + machine.health().slowNanos();
+        }
+        behindNanos = 0;
+    }
+
+    /** Runs the task of another thread, which ends now. Until its fsync, the clock shows when it began. */
+    void runBeside(long fsyncNanos, Runnable task) {
+        behindNanos = fsyncNanos;
+        try {
+            task.run();
+        } finally {
+            behindNanos = 0;
         }
     }
 
@@ -39,16 +52,9 @@ final class VirtualLoop implements NodeLoop {
         return blockedNanos;
     }
 
-    /** The driver has given up. */
-    void failed(String reason) {
-        if (machine.hasPower()) {
-            environment.timeline.violated("No Failure", machine + " failed: " + reason);
-        }
-    }
-
     @Override
     public long nanoTime() {
-        return machine.clockNanos() + blockedNanos;
+        return machine.clockNanos() + blockedNanos - behindNanos;
     }
 
     @Override
@@ -61,6 +67,22 @@ final class VirtualLoop implements NodeLoop {
     public void executeAfterReading(Runnable task) {
         tasksAfterReading.add(task);
         schedule();
+    }
+
+    /** If the disk hangs, another thread stands in for the loop's, so the loop goes on until the call returns. */
+    @Override
+    public void executeBlocking(Runnable call, Runnable then) {
+        execute(() -> callUnlessHung(call, then, 0));
+    }
+
+    private void callUnlessHung(Runnable call, Runnable then, long hungNanos) {
+        long hangNanos = machine.health().hangNanos();
+        if (hangNanos > 0) {
+            machine.later(process, hangNanos, () -> execute(() -> callUnlessHung(call, then, hungNanos + hangNanos)));
+        } else {
+            runBeside(hungNanos, call);
+            then.run();
+        }
     }
 
     @Override

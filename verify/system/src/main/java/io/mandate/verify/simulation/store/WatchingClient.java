@@ -18,23 +18,27 @@ final class WatchingClient {
 
     private final Environment environment;
     private final HistoryClients clients;
-    private final List<Event> history;
-    private long nextRevision = 2;
+    private final GroupWitness witness;
+    private long nextRevision;
     private @Nullable Stream stream;
 
-    /** @param history what was applied, from revision 2 on */
-    WatchingClient(Environment environment, HistoryClients clients, List<Event> history) {
+    WatchingClient(Environment environment, HistoryClients clients, GroupWitness witness) {
         this.environment = environment;
         this.clients = clients;
-        this.history = history;
+        this.witness = witness;
     }
 
     long nextRevision() {
         return nextRevision;
     }
 
-    /** Watches, and looks after the stream from time to time. */
     void start() {
+        nextRevision = witness.firstRevision();
+        keepWatching();
+    }
+
+    /** Watches, and looks after the stream from time to time. */
+    private void keepWatching() {
         Stream present = stream;
         if (present == null || present.isBroken()) {
             stream = null;
@@ -42,7 +46,7 @@ final class WatchingClient {
         } else {
             present.toggle();
         }
-        environment.timeline.in(environment.random.nextLong(300 * MILLIS), this::start);
+        environment.timeline.in(environment.random.nextLong(300 * MILLIS), this::keepWatching);
     }
 
     private final class Stream implements WatchSink {
@@ -81,9 +85,9 @@ final class WatchingClient {
                 return;
             }
             for (Event event : events) {
+                int place = (int) (nextRevision - witness.firstRevision());
                 if (event.revision() != nextRevision
-                        || !event.keyValue()
-                                .equals(history.get((int) nextRevision - 2).keyValue())) {
+                        || !event.keyValue().equals(witness.history().get(place).keyValue())) {
                     environment.timeline.violated(
                             "S5", "a watch got " + event + " where revision " + nextRevision + " was next");
                 }

@@ -2,6 +2,7 @@ package io.mandate.verify.simulation.raft;
 
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Message;
+import io.mandate.verify.simulation.Mistakes.AlwaysFalse;
 import io.mandate.verify.simulation.Mistakes.AlwaysTrue;
 import io.mandate.verify.simulation.MutatedSimulation;
 import java.util.List;
@@ -66,16 +67,6 @@ enum PlantedRaftMistake {
 
     MutatedSimulation simulation() {
         return new MutatedSimulation(RaftSimulation.class, type, method, advice);
-    }
-
-    static final class AlwaysFalse {
-        private AlwaysFalse() {}
-
-        @Advice.OnMethodExit
-        @SuppressWarnings("UnusedVariable")
-        static void returned(@Advice.Return(readOnly = false) boolean agrees) {
-            agrees = false;
-        }
     }
 
     /** A refusal repeats the round of its request, and the leader believes it. */

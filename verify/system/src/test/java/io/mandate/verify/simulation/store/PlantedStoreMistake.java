@@ -1,32 +1,83 @@
 package io.mandate.verify.simulation.store;
 
+import io.mandate.keyspace.Keyspace;
 import io.mandate.raft.Message;
+import io.mandate.verify.simulation.Mistakes.AlwaysFalse;
+import io.mandate.verify.simulation.Mistakes.AlwaysTrue;
 import io.mandate.verify.simulation.Mistakes.Nothing;
 import io.mandate.verify.simulation.MutatedSimulation;
+import io.mandate.verify.simulation.MutatedSimulation.Mutation;
+import java.util.List;
 import net.bytebuddy.asm.Advice;
+import net.bytebuddy.implementation.bytecode.assign.Assigner;
+import org.jspecify.annotations.Nullable;
 
 /** Mistakes of what surrounds the consensus core, each with the invariant that it breaks. */
 enum PlantedStoreMistake {
-    VOTE_FORGOTTEN_BY_A_RESTART("server.log.SegmentLog", "note", Empty.class, "Election Safety"),
-    APPLIED_TWICE_AFTER_A_RESTART("server.raft.group.Applier", "restore", OneLess.class, "State Machine Safety"),
+    VOTE_FORGOTTEN_BY_A_RESTART(231, "server.log.SegmentLog", "note", Empty.class, "Election Safety"),
+    APPLIED_TWICE_AFTER_A_RESTART(13, "server.raft.group.Applier", "restore", OneLess.class, "State Machine Safety"),
     HEARTBEATS_TAKEN_FOR_ANOTHER_GROUPS(
-            "server.raft.codec.MessageCodec", "write", HeartbeatOfGroupZero.class, "No Failure"),
-    READ_BEFORE_ALL_IS_APPLIED("server.raft.group.ReadBarriers", "applied", Latest.class, "S1"),
-    REPEATED_REQUEST_APPLIED_AGAIN("keyspace.dedup.ClientSessions", "remember", Nothing.class, "S3"),
-    SNAPSHOT_WITHOUT_LEASES("keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
-    SNAPSHOT_WITHOUT_SESSIONS("keyspace.state.StateBuilder", "addAnswer", Nothing.class, "S4"),
-    SNAPSHOT_WITHOUT_MEMBERS("keyspace.state.StateBuilder", "addMember", Nothing.class, "S4"),
-    EVENTS_DROPPED_WHEN_A_WATCH_IS_SLOW("server.watch.WatchHub", "unsyncAll", Nothing.class, "S5"),
-    RENEWAL_WITHOUT_EFFECT("server.lease.LeaseClock", "renew", LongAgo.class, "L1"),
-    SUSPENSION_OF_THE_LEADER_COUNTED("server.lease.SuspensionAwareClock", "read", AsPlanned.class, "L3"),
-    LEASE_NOT_GIVEN_ITS_WHOLE_TIME_BY_THE_NEXT_LEADER("server.lease.LeaseClock", "start", LongAgo.class, "L4");
+            6, "server.raft.codec.MessageCodec", "write", HeartbeatOfGroupZero.class, "No Failure"),
+    READ_BEFORE_ALL_IS_APPLIED(1, "server.raft.group.ReadBarriers", "applied", Latest.class, "S1"),
+    REPEATED_REQUEST_APPLIED_AGAIN(1, "keyspace.dedup.ClientSessions", "remember", Nothing.class, "S3"),
+    SNAPSHOT_WITHOUT_LEASES(1, "keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
+    SNAPSHOT_WITHOUT_SESSIONS(1, "keyspace.state.StateBuilder", "addAnswer", Nothing.class, "S4"),
+    SNAPSHOT_WITHOUT_MEMBERS(1, "keyspace.state.StateBuilder", "addMember", Nothing.class, "S4"),
+    EVENTS_DROPPED_WHEN_A_WATCH_IS_SLOW(10, "server.watch.WatchHub", "unsyncAll", Nothing.class, "S5"),
+    RENEWAL_WITHOUT_EFFECT(1, "server.lease.LeaseClock", "renew", LongAgo.class, "L1"),
+    SUSPENSION_OF_THE_LEADER_COUNTED(10, "server.lease.SuspensionAwareClock", "read", AsPlanned.class, "L3"),
+    LEASE_NOT_GIVEN_ITS_WHOLE_TIME_BY_THE_NEXT_LEADER(16, "server.lease.LeaseClock", "start", LongAgo.class, "L4"),
 
+    SNAPSHOT_HEADER_NOT_CHECKED(
+            392,
+            "server.raft.snapshot.SnapshotReader",
+            "requireChecksum",
+            Nothing.class,
+            "State Machine Safety|Leader Completeness|No Failure|S1") {
+        /** The log is a second witness of a snapshot's index and term. */
+        @Override
+        List<Mutation> mutations() {
+            return List.of(
+                    mutation(),
+                    new Mutation(
+                            "io.mandate.server.raft.snapshot.StartingSnapshot", "requireLogReaches", Nothing.class));
+        }
+    },
+    DAMAGED_SNAPSHOT_PASSED_ON(
+            208, "server.raft.snapshot.SnapshotReceiver", "requireWhole", Nothing.class, "No Failure|Recovery") {
+        /** The sender checks a snapshot too. */
+        @Override
+        List<Mutation> mutations() {
+            return List.of(mutation(), SNAPSHOT_HEADER_NOT_CHECKED.mutation());
+        }
+    },
+    LOST_TAIL_TAKEN_FOR_A_TORN_WRITE(
+            105,
+            "server.log.Recovery",
+            "latestWitness",
+            Absent.class,
+            "Leader Completeness|State Machine Safety|Election Safety"),
+    OLDER_DISK_NOT_NOTICED(235, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
+    LOST_DISK_WAITED_FOR(1_205, "server.raft.membership.LostDisks", "isLost", AlwaysFalse.class, "Progress"),
+    LEADER_WITH_A_HUNG_DISK_STAYS(14, "server.raft.host.StallDetector", "mustGiveWay", AlwaysFalse.class, "Progress"),
+    EVENT_FOR_EACH_DELETED_KEY(177, "keyspace.state.Changes", "areFewEnough", AlwaysTrue.class, "Events Fit"),
+    ANSWER_WITHOUT_A_BOUND(7, "keyspace.api.AnswerRules", "bytesMax", Unlimited.class, "Answer Fits"),
+    REPLAY_WITHOUT_TRIMMING(7, "server.raft.group.KeyspaceMachine", "mustTrimFirst", AlwaysFalse.class, "Data Fit"),
+    SNAPSHOT_LOADED_BESIDE_THE_OLD_DATA(397, "keyspace.Keyspace", "released", Itself.class, "Snapshot Fits"),
+    RESTORE_WITH_A_LEAST_STEP(99, "keyspace.api.RevisionClock", "revisionAfterRestore", LeastStep.class, "E1");
+
+    /** A seed that detected the mistake when they were last searched. A search keeps to this seed's {@link Profile}. */
+    final long knownSeed;
+
+    /** The invariants that may be the first to break, as a regular expression. */
     final String violated;
+
     private final String type;
     private final String method;
     private final Class<?> advice;
 
-    PlantedStoreMistake(String type, String method, Class<?> advice, String violated) {
+    PlantedStoreMistake(long knownSeed, String type, String method, Class<?> advice, String violated) {
+        this.knownSeed = knownSeed;
         this.type = "io.mandate." + type;
         this.method = method;
         this.advice = advice;
@@ -34,7 +85,15 @@ enum PlantedStoreMistake {
     }
 
     MutatedSimulation simulation() {
-        return new MutatedSimulation(StoreSimulation.class, type, method, advice);
+        return new MutatedSimulation(StoreSimulation.class, mutations());
+    }
+
+    List<Mutation> mutations() {
+        return List.of(mutation());
+    }
+
+    Mutation mutation() {
+        return new Mutation(type, method, advice);
     }
 
     static final class Empty {
@@ -101,6 +160,48 @@ enum PlantedStoreMistake {
         @SuppressWarnings("UnusedVariable")
         static void called(@Advice.Argument(value = 1, readOnly = false) long nowNanos) {
             nowNanos -= 500_000_000;
+        }
+    }
+
+    static final class Absent {
+        private Absent() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(
+                @Advice.Return(readOnly = false, typing = Assigner.Typing.DYNAMIC) @Nullable Object found) {
+            found = null;
+        }
+    }
+
+    static final class Unlimited {
+        private Unlimited() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.Return(readOnly = false) long bytes) {
+            bytes = Long.MAX_VALUE;
+        }
+    }
+
+    static final class Itself {
+        private Itself() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.This Keyspace kept, @Advice.Return(readOnly = false) Keyspace released) {
+            released = kept;
+        }
+    }
+
+    /** A restore raises the revision by at least what the clock gains in three hours. */
+    static final class LeastStep {
+        private LeastStep() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.Argument(0) long before, @Advice.Return(readOnly = false) long revision) {
+            revision = Math.max(revision, before + 1_000_000_000);
         }
     }
 }

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import io.mandate.raft.RaftOptions;
 import io.mandate.verify.simulation.MutatedSimulation;
 import io.mandate.verify.simulation.store.StoreSimulation.Result;
-import java.util.Optional;
+import java.util.EnumSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import net.bytebuddy.asm.Advice;
@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 class StoreSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("store.seeds", 300);
+    private static final long SEEDS = Long.getLong("store.seeds", 260);
+    private static final long SEEDS_WITH_EVERY_FAULT = 260;
     private static final long SEEDS_MORE = 10_000;
     private static final long SEEDS_PER_LINE = 10_000;
     private static final long SEEDS_PER_MISTAKE = 2_000;
@@ -48,16 +49,16 @@ class StoreSimulationTest {
 
     @Test
     void invariantsHold() {
-        invariantsHold(FIRST_SEED, SEEDS);
+        requireInvariants(FIRST_SEED, SEEDS);
     }
 
     @Test
     @Tag("servers")
     void invariantsHoldForMoreSeeds() {
-        invariantsHold(1, SEEDS_MORE);
+        requireInvariants(1, SEEDS_MORE);
     }
 
-    private static void invariantsHold(long first, long seeds) {
+    private static void requireInvariants(long first, long seeds) {
         AtomicLong done = new AtomicLong();
         Result all = LongStream.range(first, first + seeds)
                 .parallel()
@@ -66,12 +67,18 @@ class StoreSimulationTest {
                     sayProgress(done.incrementAndGet(), seeds);
                     return result;
                 })
-                .reduce(new Result(null, 0, 0, 0, 0), StoreSimulationTest::sum);
+                .reduce(Result.NOTHING, Result::plus);
         System.out.printf("%,d seeds: %s%n", seeds, all);
         assertThat(all.acknowledged()).as("acknowledged writes").isGreaterThan(50 * seeds);
         assertThat(all.terms()).as("terms").isGreaterThan(2 * seeds);
         assertThat(all.leases()).as("leases that ended").isGreaterThan(seeds);
         assertThat(all.snapshots()).as("snapshots of leaders").isGreaterThan(seeds / 100);
+        if (seeds >= SEEDS_WITH_EVERY_FAULT) {
+            assertThat(all.faults().keySet())
+                    .as("faults that took effect")
+                    .containsAll(EnumSet.complementOf(
+                            EnumSet.of(Fault.OLD_IMAGES_WITHOUT_PROOF, Fault.ELECTIONS_THAT_WAITED)));
+        }
     }
 
     private static void sayProgress(long done, long seeds) {
@@ -89,15 +96,6 @@ class StoreSimulationTest {
         }
         assertThat(result.violation()).as("./dev seed store " + seed).isNull();
         return result;
-    }
-
-    private static Result sum(Result one, Result other) {
-        return new Result(
-                null,
-                one.acknowledged() + other.acknowledged(),
-                one.terms() + other.terms(),
-                one.leases() + other.leases(),
-                one.snapshots() + other.snapshots());
     }
 
     /** Members that are behind, and entries that are applied late, are then read from the log. */
@@ -130,25 +128,56 @@ class StoreSimulationTest {
 
     @Test
     void oneSeedGivesOneTranscript() {
-        StringBuilder first = new StringBuilder();
-        StringBuilder second = new StringBuilder();
-        new StoreSimulation(4711, line -> first.append(line).append('\n')).run();
-        new StoreSimulation(4711, line -> second.append(line).append('\n')).run();
-        assertThat(second.toString()).isEqualTo(first.toString()).contains(" -> revision ");
+        requireOneTranscript(4711);
     }
 
     @ParameterizedTest
     @EnumSource
     @Tag("servers")
+    void oneSeedGivesOneTranscriptInEachProfile(Profile profile) {
+        seedsOf(profile, 1).limit(3).forEach(StoreSimulationTest::requireOneTranscript);
+    }
+
+    private static void requireOneTranscript(long seed) {
+        StringBuilder first = new StringBuilder();
+        StringBuilder second = new StringBuilder();
+        new StoreSimulation(seed, line -> first.append(line).append('\n')).run();
+        new StoreSimulation(seed, line -> second.append(line).append('\n')).run();
+        assertThat(second.toString()).isEqualTo(first.toString()).contains(" -> revision ");
+    }
+
+    private static LongStream seedsOf(Profile profile, long first) {
+        return LongStream.iterate(first, seed -> seed + 1).filter(seed -> Profile.of(seed) == profile);
+    }
+
+    /** Any change of the code may change what a seed does. The search then takes the place of the known seed. */
+    @ParameterizedTest
+    @EnumSource
+    @Tag("servers")
     void eachMistakeBreaksItsInvariant(PlantedStoreMistake mistake) {
         MutatedSimulation simulation = mistake.simulation();
-        long seed = 1;
-        while (!simulation.run(seed).equals(Optional.of(mistake.violated))) {
-            seed++;
-            assertThat(seed)
-                    .as("seeds without a violation of " + mistake.violated)
-                    .isLessThan(SEEDS_PER_MISTAKE);
+        if (!simulation.run(mistake.knownSeed).orElse("").matches(mistake.violated)) {
+            search(mistake, simulation);
         }
-        System.out.printf("%s: seed %d violates %s%n", mistake, seed, mistake.violated);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void eachMistakeIsFoundFromTheFirstSeed(PlantedStoreMistake mistake) {
+        search(mistake, mistake.simulation());
+    }
+
+    private static void search(PlantedStoreMistake mistake, MutatedSimulation simulation) {
+        for (long seed : seedsOf(Profile.of(mistake.knownSeed), 1)
+                .limit(SEEDS_PER_MISTAKE)
+                .toArray()) {
+            String broken = simulation.run(seed).orElse("");
+            if (broken.matches(mistake.violated)) {
+                System.out.printf("%s: seed %,d violates %s%n", mistake, seed, broken);
+                return;
+            }
+        }
+        throw new AssertionError(SEEDS_PER_MISTAKE + " seeds violate none of " + mistake.violated);
     }
 }

@@ -1,0 +1,43 @@
+package io.mandate.verify.simulation.store;
+
+import java.util.Locale;
+
+/** What can happen to a store. Each is counted when it takes effect, and not when it is planned. */
+public enum Fault {
+    KILLS,
+    POWER_FAILURES,
+    ORDERLY_STOPS,
+    PAUSES,
+    NETWORK_CUTS,
+    /** Flipped bits that a node has read. */
+    FLIPPED_BITS,
+    LOST_TAILS,
+    LOST_FILES,
+    OLD_IMAGES,
+    /** Old images of which the proof came too late. That is outside the fault model, and ends the seed. */
+    OLD_IMAGES_WITHOUT_PROOF,
+    /** Times that no leader could be elected without a faulty member, because a healthy one was in doubt. */
+    ELECTIONS_THAT_WAITED,
+    /** Nodes that started without complaint on files in which bits had flipped while they ran. */
+    SCRUBBED_DISKS,
+    /** Disks that have failed a write or an fsync. */
+    FAILED_DISKS,
+    /** Slow disks for which a node has waited. */
+    SLOW_DISKS,
+    /** Hung disks for which a node has waited. */
+    HUNG_DISKS,
+    /** Disks that were lost, or on which a node refused to start, and whose member was replaced. */
+    REPLACED_DISKS,
+    PROMOTIONS,
+    LARGE_VALUES,
+    LARGE_TRANSACTIONS,
+    LARGE_DELETES,
+    FULL_QUOTAS,
+    RESTORES,
+    FORCED_CLUSTERS;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

@@ -1,0 +1,102 @@
+package io.mandate.verify.simulation.store;
+
+import static io.mandate.verify.simulation.store.Environment.MILLIS;
+
+import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.MemberRequest;
+import io.mandate.server.raft.MemberRequest.Kind;
+import io.mandate.server.raft.Members;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** An operator who adds, promotes, removes and replaces members, through any node. */
+final class MemberChanges {
+    private static final long RETRY_NANOS = 400 * MILLIS;
+
+    /** Above the ids of the members that {@link #addOrRemove} adds. */
+    private static final long FIRST_NEW_ID = 100;
+
+    private final Environment environment;
+    private long nextId = FIRST_NEW_ID;
+    private long learner;
+    private boolean promoted;
+
+    MemberChanges(Environment environment) {
+        this.environment = environment;
+    }
+
+    void addOrRemove() {
+        if (environment.random.nextBoolean()) {
+            add(Kind.ADD, environment.machines().size() + 1L);
+        } else {
+            ask(MemberRequest.remove(environment.anyMachine().id()), members -> {});
+        }
+    }
+
+    /** Takes one member a step from learner to voter. No voter is removed, so a faulty minority stays one. */
+    void grow() {
+        if (learner == 0) {
+            learner = nextId++;
+        }
+        if (environment.wasReplaced(learner)) {
+            return;
+        }
+        if (environment.machine(learner) == null) {
+            add(Kind.ADD_LEARNER, learner);
+        } else if (!promoted) {
+            ask(MemberRequest.promote(learner), members -> {
+                promoted = true;
+                environment.count(Fault.PROMOTIONS);
+            });
+        }
+    }
+
+    private void add(Kind kind, long id) {
+        Consumer<Members> start = members -> {
+            if (environment.machine(id) == null && !environment.wasReplaced(id) && members.contains(id)) {
+                environment.add(id, members);
+            }
+        };
+        // A learner claims its id with its disk before it starts. A later disk at its URL then gets another id.
+        MemberRequest claim = new MemberRequest(Kind.JOIN, id, Machine.peerUrl(id), new UUID(1, id), false);
+        ask(
+                new MemberRequest(kind, id, Machine.peerUrl(id), ClusterMember.NO_DISK, false),
+                kind == Kind.ADD ? start : members -> ask(claim, start));
+    }
+
+    /** The machine gets an empty disk, and asks for its place until the cluster gives it one, under a new id. */
+    void replace(Machine lost, Consumer<Machine> joined) {
+        environment.tell(lost, "gets an empty disk");
+        lost.retire();
+        long id = nextId++;
+        join(lost, new MemberRequest(Kind.JOIN, id, lost.peerUrl(), new UUID(1, id), false), joined);
+    }
+
+    private void join(Machine lost, MemberRequest request, Consumer<Machine> joined) {
+        if (environment.wasReplaced(lost.id())) {
+            return;
+        }
+        ask(request, members -> {
+            if (!environment.wasReplaced(lost.id())) {
+                environment.count(Fault.REPLACED_DISKS);
+                environment.replaced(lost);
+                joined.accept(environment.add(request.id(), members));
+            }
+        });
+        environment.timeline.in(RETRY_NANOS, () -> join(lost, request.again(), joined));
+    }
+
+    private void ask(MemberRequest request, Consumer<Members> decided) {
+        environment
+                .anyMachine()
+                .call(
+                        0,
+                        at -> at.process().driver().members().change(request).whenComplete((members, failure) -> {
+                            environment.timeline.tell(() -> Environment.line(
+                                    "members", request + " -> " + (members == null ? failure : members)));
+                            if (members != null) {
+                                environment.timeline.in(0, () -> decided.accept(members));
+                            }
+                        }));
+    }
+}
