@@ -124,6 +124,7 @@ class DevToolsTest {
         "test TwiceTest, several classes TwiceTest",
         "seed, name a run and its seed",
         "seed election 47a, a seed is a whole number",
+        "seeds log 1 none, name the first seed and how many",
         "seed weather 1, there are no seeds of 'weather'"
     })
     void aWrongArgumentIsExplainedInOneLine(String arguments, String explanation) throws Exception {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link LogSimulation}; {@code ./dev seed log N} repeats one seed. */
+/** Runs {@link LogSimulation}; {@code ./dev seed log N} repeats one seed, and {@code ./dev seeds log} runs a range. */
 @Tag("integration")
 class LogSimulationTest {
     private static final int SEEDS = Integer.getInteger("log.seeds", 1_000);
@@ -43,9 +43,9 @@ class LogSimulationTest {
     @Test
     @Tag("long")
     void exactlyTheAcknowledgedStateSurvivesManyPowerFailures() {
-        long from = System.nanoTime();
+        long from = Long.getLong("log.first", System.nanoTime());
         System.out.println("seeds from " + from);
-        run(from, from + 200_000, true);
+        run(from, from + Long.getLong("log.seeds", 200_000), true);
     }
 
     private static void run(long from, long to, boolean all) {

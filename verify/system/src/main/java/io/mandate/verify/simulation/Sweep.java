@@ -1,37 +1,26 @@
 package io.mandate.verify.simulation;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
+import org.slf4j.LoggerFactory;
 
 /** Runs a range of seeds on one thread and prints totals: the main class of {@code ./dev seeds}. */
 public final class Sweep {
-    private static final int SEEDS_SHOWN = 10;
-
-    /** The seeds that violate one invariant. */
-    private static final class Found {
-        final List<Long> firstSeeds = new ArrayList<>();
-        final String firstMessage;
-        long seeds;
-
-        Found(String firstMessage) {
-            this.firstMessage = firstMessage;
-        }
-    }
-
     private Sweep() {}
 
     /**
      * Exits as {@link Replay} does.
      *
-     * @param arguments a {@link SeededKind} or {@code all}, the first seed, the number of seeds, and optionally a
-     *     planted fault
+     * @param arguments a {@link SeededKind}, {@code all} of these, {@code raft} or {@code store}; the first seed; the
+     *     number of seeds; and optionally a planted fault, or a profile of the store
      */
     public static void main(String[] arguments) {
+        // Otherwise every fault of every seed would be logged.
+        ((Logger) LoggerFactory.getLogger("io.mandate.server")).setLevel(Level.OFF);
         System.exit(run(List.of(arguments), System.out, System.err));
     }
 
@@ -48,6 +37,10 @@ public final class Sweep {
                         "'" + arguments.get(2) + "' is no number of seeds: name one from 1 to 999999999");
             }
             String fault = arguments.size() == 4 ? arguments.get(3) : "NONE";
+            if (ServerSweep.knows(arguments.get(0))) {
+                boolean held = ServerSweep.run(arguments.get(0), first, Long.parseLong(arguments.get(2)), fault, out);
+                return held ? Replay.HELD : Replay.VIOLATED;
+            }
             boolean held = true;
             for (SeededKind kind : kinds(arguments.get(0))) {
                 held &= sweep(kind, first, Long.parseLong(arguments.get(2)), fault, out);
@@ -65,33 +58,26 @@ public final class Sweep {
                 ? all
                 : List.of(SeededKind.named(name)
                         .orElseThrow(() -> new IllegalArgumentException(
-                                "there is no simulation '" + name + "': use all, or one of " + all)));
+                                "there is no simulation '" + name + "': use raft, store, all, or one of " + all)));
     }
 
-    private static long cpuNanos() {
+    static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     private static boolean sweep(SeededKind kind, long first, long seeds, String fault, PrintStream out) {
         long beginNanos = cpuNanos();
-        Map<String, Found> byInvariant = new TreeMap<>();
+        Findings findings = new Findings();
         long terms = 0;
         long pauses = 0;
         long jumps = 0;
-        long violated = 0;
         for (long i = 0; i < seeds; i++) {
             long seed = first + i;
             Outcome outcome = kind.run(seed, fault, Trace.OFF);
             terms += outcome.terms();
             pauses += outcome.pauses();
             jumps += outcome.jumps();
-            violated += outcome.violations().isEmpty() ? 0 : 1;
-            outcome.violations().forEach((invariant, message) -> {
-                Found found = byInvariant.computeIfAbsent(invariant, unseen -> new Found(message));
-                if (found.seeds++ < SEEDS_SHOWN) {
-                    found.firstSeeds.add(seed);
-                }
-            });
+            findings.add(seed, outcome.violations());
         }
         out.printf(
                 Locale.ROOT,
@@ -103,18 +89,9 @@ public final class Sweep {
                 terms,
                 pauses,
                 jumps,
-                violated,
+                findings.violatedSeeds(),
                 (cpuNanos() - beginNanos) / 1e9);
-        byInvariant.forEach((invariant, found) -> out.printf(
-                Locale.ROOT,
-                "  %s in %,d seeds, first %s%n    ./dev seed %s %d%s: %s%n",
-                invariant,
-                found.seeds,
-                found.firstSeeds,
-                kind,
-                found.firstSeeds.get(0),
-                fault.equals("NONE") ? "" : " " + fault,
-                found.firstMessage));
-        return violated == 0;
+        findings.print(kind, fault, out);
+        return findings.violatedSeeds() == 0;
     }
 }

@@ -35,8 +35,27 @@ class SweepTest {
                 .contains("P4 in 2 seeds, first [5, 6]", "./dev seed partitions 5 REGISTRATION_WITHOUT_LEASE: at ");
     }
 
+    @Test
+    @Tag("servers")
+    void seedsOfTheServerCountTheFaultsThatTookEffect() {
+        assertThat(sweep("store 1 30 damage")).isEqualTo(Replay.HELD);
+        assertThat(sweep("raft 1 10")).isEqualTo(Replay.HELD);
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .contains("store: 9 seeds from 1, ", " replaced disks", "raft: 10 seeds from 1, ", " crashes")
+                .doesNotContain("hung disks");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"all 1", "raft 1 1", "load x 1", "load 1 0", "load 1 1 NO_DRAIN"})
+    @ValueSource(
+            strings = {
+                "all 1",
+                "lease 1 1",
+                "raft 1 1 DAMAGE",
+                "store 1 1 NO_DRAIN",
+                "load x 1",
+                "load 1 0",
+                "load 1 1 NO_DRAIN"
+            })
     void whatCannotBeRunIsRefusedInOneLine(String arguments) {
         assertThat(sweep(arguments)).isEqualTo(Replay.REFUSED);
         assertThat(printed.toString(StandardCharsets.UTF_8)).startsWith("dev: ").hasLineCount(1);

@@ -65,6 +65,7 @@ final class DiskFaults {
         if (witnessed) {
             if (crash(member)) {
                 member.loseTail(image);
+                timeline.count("lost tails");
                 crashLeadersSometimes();
             }
             return;
@@ -80,6 +81,7 @@ final class DiskFaults {
             forgetVote(member, image, proof);
         } else if (crash(member)) {
             member.goBack(image, proof);
+            timeline.count("old images");
             crashLeadersSometimes();
         }
     }
@@ -119,6 +121,7 @@ final class DiskFaults {
         timeline.in(random.nextLong(100 * MILLIS), () -> {
             if (crash(member)) {
                 member.goBack(image, proof);
+                timeline.count("old images");
                 network.split(Set.of(leader.id(), member.id()));
             }
         });

@@ -7,6 +7,7 @@ import io.mandate.verify.simulation.timeline.Timeline;
 import io.mandate.verify.simulation.timeline.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -29,7 +30,8 @@ public final class RaftSimulation {
     private static final SimulatedMember.Conduct QUICK = new SimulatedMember.Conduct(MILLIS / 10, MILLIS, 200, 50);
 
     /** What happened in a seed. */
-    public record Result(@Nullable String violation, long changes, long terms, long messages) {}
+    public record Result(
+            @Nullable String violation, long changes, long terms, long messages, Map<String, Long> faults) {}
 
     private final Timeline timeline;
     private final SplittableRandom random;
@@ -134,7 +136,8 @@ public final class RaftSimulation {
         } catch (AssertionError detected) {
             violation = "at " + timeline.nowNanos() / MILLIS + " ms: Assertion: " + detected.getMessage();
         }
-        return new Result(violation, witness.acknowledgedIndex(), witness.terms(), network.messages());
+        return new Result(
+                violation, witness.acknowledgedIndex(), witness.terms(), network.messages(), timeline.faults());
     }
 
     private SimulatedMember anyMember() {

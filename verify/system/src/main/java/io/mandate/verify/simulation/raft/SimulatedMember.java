@@ -192,6 +192,7 @@ final class SimulatedMember {
 
     void crash() {
         timeline.tell(() -> "member " + id + " crashes");
+        timeline.count("crashes");
         life++;
         core = null;
         turnScheduled = false;

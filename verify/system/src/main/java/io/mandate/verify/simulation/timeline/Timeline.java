@@ -1,6 +1,9 @@
 package io.mandate.verify.simulation.timeline;
 
+import java.util.Collections;
+import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ public final class Timeline {
 
     private final Consumer<String> transcript;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
+    private final Map<String, Long> faults = new TreeMap<>();
     private long sequence;
     private long nowNanos;
     private @Nullable Violation violation;
@@ -34,6 +38,15 @@ public final class Timeline {
         if (transcript != SILENT) {
             transcript.accept(String.format("%9.3f ms  %s", nowNanos / 1e6, what.get()));
         }
+    }
+
+    /** A fault of this kind has taken effect. */
+    public void count(String fault) {
+        faults.merge(fault, 1L, Long::sum);
+    }
+
+    public Map<String, Long> faults() {
+        return Collections.unmodifiableMap(faults);
     }
 
     public long nowNanos() {
