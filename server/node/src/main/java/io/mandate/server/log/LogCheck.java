@@ -57,7 +57,10 @@ public final class LogCheck {
         try (LogFile file = disk.open(Segment.name(sequence))) {
             return check(extent, new SegmentReader(file, sequence, new LogRecord(disk.checksum())), bytesMax);
         } catch (IOException failed) {
-            if (firstFrom.apply(extent.sequence()).filter(now -> now.sequence() == extent.sequence()).isEmpty()) {
+            if (firstFrom
+                    .apply(extent.sequence())
+                    .filter(now -> now.sequence() == extent.sequence())
+                    .isEmpty()) {
                 return 0; // the log has deleted it meanwhile
             }
             throw new UncheckedIOException(

@@ -97,14 +97,22 @@ public final class GroupSnapshots {
      *
      * @param background reads and writes the files, one task at a time
      */
-    public GroupSnapshots(int group, ReplicaOptions options, PeerNetwork network, LoopTasks loop, Executor background, MemoryBudget memory) {
+    public GroupSnapshots(
+            int group,
+            ReplicaOptions options,
+            PeerNetwork network,
+            LoopTasks loop,
+            Executor background,
+            MemoryBudget memory) {
         this.group = group;
         this.self = options.memberId();
         this.network = network;
         this.loop = loop;
         this.background = background;
         this.snapshotCount = options.settings().snapshotCount();
-        this.entriesMax = Math.max(ENTRIES_MIN, memory.bytes(Share.LOG) / INDEX_BYTES / options.settings().groups());
+        this.entriesMax = Math.max(
+                ENTRIES_MIN,
+                memory.bytes(Share.LOG) / INDEX_BYTES / options.settings().groups());
         this.interval = new SnapshotInterval(snapshotCount, entriesMax);
         this.files = SnapshotFiles.of(options, group);
         this.sender = new SnapshotSender(network, self, options.settings().groups(), files, background);
