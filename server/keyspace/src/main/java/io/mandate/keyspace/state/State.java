@@ -209,6 +209,8 @@ public final class State {
         copy.auth = auth;
         copy.authFence = authFence;
         copy.recovery = recovery;
+        copy.leaseClockNanos = leaseClockNanos;
+        copy.revisionClock = revisionClock;
         return copy;
     }
 

@@ -44,8 +44,7 @@ final class LeaseCheckpoints {
     }
 
     /** Starts the time of all leases on the leader: what remains of it, or the full TTL if that is unknown. */
-    void resumeAll() {
-        Keyspace keyspace = context.replica.keyspace();
+    void resumeAll(Keyspace keyspace) {
         if (term != context.leaderTerm) {
             term = context.leaderTerm;
             proposedClockNanos = keyspace.leaseClockNanos();

@@ -198,7 +198,7 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
         context.clock.clear();
         Keyspace keyspace = context.replica.keyspace();
         if (context.isLeading() && !keyspace.isReleased()) {
-            checkpoints.resumeAll();
+            checkpoints.resumeAll(keyspace);
             LOG.info("leases-restarted count={} term={}", context.clock.size(), context.leaderTerm);
         }
     }
