@@ -80,7 +80,7 @@ public final class LogCheck {
             offset += header.bytes() + witnessBytesAfter(header, reader);
             ended = extent.sealed() ? header.type() == RecordType.SEAL : offset >= extent.end();
         }
-        long bytes = offset - start;
+        int bytes = offset - start;
         if (ended) {
             sequence++;
             offset = 0;

@@ -65,7 +65,7 @@ public final class SnapshotFiles {
         }
     }
 
-    /** @param node with the id of the cluster that its data directory belongs to */
+    /** The files of a group. The options must have the id of the cluster that the data directory belongs to. */
     public static SnapshotFiles of(ReplicaOptions node, int group) {
         return new SnapshotFiles(
                 node.dataDirectory(),

@@ -24,10 +24,11 @@ class SnapshotFilesTest {
     @TempDir
     Path data;
 
-    private Path directory;
+    private Path directory() {
+        return data.resolve("snapshots/0");
+    }
 
     private SnapshotFiles files() {
-        directory = data.resolve("snapshots/0");
         return new SnapshotFiles(data, OWNER);
     }
 
@@ -48,7 +49,7 @@ class SnapshotFilesTest {
         SnapshotFiles files = files();
         Files.createFile(files.unfinished(Origin.RECEIVED));
         files.deleteUnfinished();
-        assertThat(directory).isEmptyDirectory();
+        assertThat(directory()).isEmptyDirectory();
     }
 
     @Test
@@ -59,9 +60,9 @@ class SnapshotFilesTest {
         StoredSnapshot own = write(files, 20);
         files.deleteBefore(own);
         assertThat(files.latest()).contains(later);
-        assertThat(directory).isDirectoryNotContaining("glob:**09").isDirectoryContaining("glob:**14");
+        assertThat(directory()).isDirectoryNotContaining("glob:**09").isDirectoryContaining("glob:**14");
         files.deleteBefore(later);
-        assertThat(directory.toFile().list()).hasSize(1);
+        assertThat(directory().toFile().list()).hasSize(1);
     }
 
     @Test
