@@ -88,7 +88,7 @@ final class NodeFlags {
     @Option(
             names = "--snapshot-count",
             paramLabel = "N",
-            description = "Least number of commands between two snapshots of a group (${DEFAULT-VALUE}).")
+            description = "Number of small commands between two snapshots of a group (${DEFAULT-VALUE}).")
     long snapshotCount = DEFAULTS.raft().snapshotCount();
 
     @Option(

@@ -111,7 +111,12 @@ final class Pauses implements Callable<Integer> {
         }
         System.out.printf(
                 "heap %d MB, up to %d MB of data: %d keys of %d bytes, %d overwrites, %.0f s%n",
-                heapMegabytes, largestBytes >> 20, keys, valueBytes, overwrites, (System.nanoTime() - startNanos) / 1e9);
+                heapMegabytes,
+                largestBytes >> 20,
+                keys,
+                valueBytes,
+                overwrites,
+                (System.nanoTime() - startNanos) / 1e9);
     }
 
     private void write(KVGrpc.KVFutureStub kv, long from, long to, long keys)

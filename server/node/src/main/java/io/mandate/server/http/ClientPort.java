@@ -120,7 +120,8 @@ public final class ClientPort implements AutoCloseable {
             EventLoopGroup workers,
             List<EventLoopGroup> ownLoops)
             throws IOException {
-        PortMemory memory = PortMemory.of(content.replicas().get(0).memory(), content.refusals(), content.answersWait());
+        PortMemory memory =
+                PortMemory.of(content.replicas().get(0).memory(), content.refusals(), content.answersWait());
         PortLimits limits = wanted.within(memory.budget());
         OpenConnections connections = new OpenConnections(limits.connectionsMax(), content.metrics());
         GrpcMeters meters = new GrpcMeters(content.services(), content.metrics(), content.refusals());
@@ -153,7 +154,8 @@ public final class ClientPort implements AutoCloseable {
         return port;
     }
 
-    private static NettyServerBuilder builder(SocketAddress address, Content content, PortLimits limits, PortMemory memory) {
+    private static NettyServerBuilder builder(
+            SocketAddress address, Content content, PortLimits limits, PortMemory memory) {
         return NettyServerBuilder.forAddress(address)
                 .addServices(content.services().stream()
                         .map(service -> RequestParser.before(service, content.messageBytesMax(), memory))

@@ -164,8 +164,8 @@ final class GatewayCall extends ServerCall<Message, Message> {
     public void sendMessage(Message message) {
         if (message.getSerializedSize() > responseBytesMax) {
             close(
-                    Status.RESOURCE_EXHAUSTED.withDescription("mandate: a response in JSON may have "
-                            + responseBytesMax + " bytes of data: set a limit, or use gRPC"),
+                    Status.RESOURCE_EXHAUSTED.withDescription("mandate: a response in JSON may have " + responseBytesMax
+                            + " bytes of data: set a limit, or use gRPC"),
                     Listener::onCancel);
             return;
         }
@@ -195,13 +195,15 @@ final class GatewayCall extends ServerCall<Message, Message> {
         int bytes = line.capacity();
         unsentBytes.addAndGet(bytes);
         memory.holdMessage(bytes);
-        later(line, () -> exchange.sendChunk(200, line.retain()).addListener(sent -> {
-            long before = unsentBytes.getAndAdd(-bytes);
-            memory.sent(bytes);
-            if (before >= UNSENT_BYTES_MAX && before - bytes < UNSENT_BYTES_MAX) {
-                later(listener::onReady);
-            }
-        }));
+        later(
+                line,
+                () -> exchange.sendChunk(200, line.retain()).addListener(sent -> {
+                    long before = unsentBytes.getAndAdd(-bytes);
+                    memory.sent(bytes);
+                    if (before >= UNSENT_BYTES_MAX && before - bytes < UNSENT_BYTES_MAX) {
+                        later(listener::onReady);
+                    }
+                }));
     }
 
     /** Releases the buffer after the step, also if the call has ended and the step does not run. */

@@ -109,8 +109,7 @@ final class HttpExchange {
             HttpUtil.setTransferEncodingChunked(head, true);
             channel.write(head);
         }
-        return channel.writeAndFlush(new DefaultHttpContent(text))
-                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        return channel.writeAndFlush(new DefaultHttpContent(text)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
     void endChunks() {

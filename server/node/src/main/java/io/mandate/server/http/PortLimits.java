@@ -24,10 +24,10 @@ record PortLimits(
         Duration idleTimeout) {
 
     /**
-     * 10,000 connections ; 10,000 streams on each, since a process may have as many campaigns, locks
-     * or watches on its one connection; headers of 16 KiB, enough for a signed token; bodies as large as etcd's default
-     * gRPC message; 10 seconds for the handshake, enough to retransmit a lost first packet; 2 minutes idle, longer than
-     * the intervals of pollers and browsers.
+     * 10,000 connections ; 10,000 streams on each, since a process may have as many campaigns, locks or watches on its
+     * one connection; headers of 16 KiB, enough for a signed token; bodies as large as etcd's default gRPC message; 10
+     * seconds for the handshake, enough to retransmit a lost first packet; 2 minutes idle, longer than the intervals of
+     * pollers and browsers.
      */
     static final PortLimits DEFAULT =
             new PortLimits(10_000, 10_000, 16 << 10, 2 << 20, Duration.ofSeconds(10), Duration.ofMinutes(2));

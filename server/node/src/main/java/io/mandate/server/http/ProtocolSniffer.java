@@ -171,7 +171,8 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
             if (prefaceSoFar) {
                 // Not replaced: the deadline must close the connection below gRPC, which would wait for an answer.
                 pipeline.addAfter(context.name(), null, grpcNegotiation).remove(this);
-                negotiationEvents.forEach(event -> pipeline.fireUserEventTriggered(described(event, context.channel())));
+                negotiationEvents.forEach(
+                        event -> pipeline.fireUserEventTriggered(described(event, context.channel())));
             } else {
                 switchToHttp1(pipeline);
             }

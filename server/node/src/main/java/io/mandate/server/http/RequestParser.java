@@ -91,8 +91,8 @@ final class RequestParser implements MethodDescriptor.Marshaller<Object>, Server
     }
 
     /**
-     * The request; or the status of its refusal, because gRPC would log an exception with its stack trace each time;
-     * or the buffers of a request that must be admitted first.
+     * The request; or the status of its refusal, because gRPC would log an exception with its stack trace each time; or
+     * the buffers of a request that must be admitted first.
      */
     @Override
     public Object parse(InputStream stream) {
@@ -121,9 +121,9 @@ final class RequestParser implements MethodDescriptor.Marshaller<Object>, Server
     }
 
     private Message prototype() {
-        return (Message) Objects.requireNonNull(
-                ((MethodDescriptor.PrototypeMarshaller<?>) method.getMethodDescriptor().getRequestMarshaller())
-                        .getMessagePrototype());
+        return (Message) Objects.requireNonNull(((MethodDescriptor.PrototypeMarshaller<?>)
+                        method.getMethodDescriptor().getRequestMarshaller())
+                .getMessagePrototype());
     }
 
     private int fields(CodedInputStream in, Descriptor type, int depth) throws IOException {

@@ -195,7 +195,8 @@ final class UnsentAnswers {
         private void evict() {
             if (!evicted) {
                 evicted = true;
-                refusals.add(Refusals.Kind.TOO_SLOW, connection.remoteAddress(), bytes + " bytes of answers are unread");
+                refusals.add(
+                        Refusals.Kind.TOO_SLOW, connection.remoteAddress(), bytes + " bytes of answers are unread");
                 CallMemory.onLoop(connection, () -> OpenConnections.close(connection));
             }
         }

@@ -1,8 +1,8 @@
 package io.mandate.server.memory;
 
 /**
- * The consumers of a node's memory, each with its share for all groups together. The shares of the heap leave an
- * eighth of it to the collector, the node's own objects and tombstones. docs/internals/memory.md has the reasons.
+ * The consumers of a node's memory, each with its share for all groups together. The shares of the heap leave an eighth
+ * of it to the collector, the node's own objects and tombstones. docs/internals/memory.md has the reasons.
  */
 public enum Share {
     /** Keys and values with their history, leases, and the answers that are kept for retries. */

@@ -98,7 +98,10 @@ public final class EtcdMetrics {
                 Labels.NONE,
                 host::damageFound);
         metrics.counter(
-                "mandate_scrub_passes_total", "Times that this node checked all its files.", Labels.NONE, host::scrubPasses);
+                "mandate_scrub_passes_total",
+                "Times that this node checked all its files.",
+                Labels.NONE,
+                host::scrubPasses);
         metrics.counter(
                 "mandate_stalls_total",
                 "Times that the disk or a thread of this node was found to make no progress.",

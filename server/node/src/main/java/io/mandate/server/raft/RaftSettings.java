@@ -7,7 +7,7 @@ package io.mandate.server.raft;
  *     bootstrapped
  * @param heartbeatMillis the interval of a leader's heartbeats
  * @param electionTimeoutMillis how long a follower waits for a heartbeat before it starts an election
- * @param snapshotCount the least number of commands between two snapshots of a group
+ * @param snapshotCount the number of small commands between two snapshots of a group
  * @param requestBytesMax the largest encoded request accepted
  */
 public record RaftSettings(

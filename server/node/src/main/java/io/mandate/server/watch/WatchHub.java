@@ -273,7 +273,9 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
     }
 
     private static long bytesOf(WatchSpec spec) {
-        return (long) WATCHER_BYTES + spec.keys().key().size() + spec.keys().end().size();
+        return (long) WATCHER_BYTES
+                + spec.keys().key().size()
+                + spec.keys().end().size();
     }
 
     long watcherBytesMax() {

@@ -95,7 +95,12 @@ final class EtcdApiFixture implements AutoCloseable {
         for (int group = 0; group < groupCount; group++) {
             MemoryReplica groupReplica = new MemoryReplica();
             groupReplica.memory = memory;
-            WatchHub hub = new WatchHub(groupReplica::keyspace, watchLimits, memory.answerBytesMax(), memory.allowance(Share.WATCHERS), System::nanoTime);
+            WatchHub hub = new WatchHub(
+                    groupReplica::keyspace,
+                    watchLimits,
+                    memory.answerBytesMax(),
+                    memory.allowance(Share.WATCHERS),
+                    System::nanoTime);
             groupReplica.addListener(hub);
             replicas.add(groupReplica);
             groups.add(new EtcdApi.Group(groupReplica, hub, new LeaseKeeper(groupReplica)));

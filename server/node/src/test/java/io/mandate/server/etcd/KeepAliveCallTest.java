@@ -24,11 +24,14 @@ class KeepAliveCallTest {
     private final List<CompletableFuture<LeaseKeepAliveResponse>> renewals = new ArrayList<>();
     private final Client client = new Client();
     private final Allowance memory = MemoryBudget.ofHeap(128 << 20).allowance(Share.RENEWALS);
-    private final KeepAliveCall call = new KeepAliveCall(client, request -> {
-                CompletableFuture<LeaseKeepAliveResponse> renewal = new CompletableFuture<>();
-                renewals.add(renewal);
-                return renewal;
-            }, memory)
+    private final KeepAliveCall call = new KeepAliveCall(
+                    client,
+                    request -> {
+                        CompletableFuture<LeaseKeepAliveResponse> renewal = new CompletableFuture<>();
+                        renewals.add(renewal);
+                        return renewal;
+                    },
+                    memory)
             .open();
 
     private void renew(long lease) {

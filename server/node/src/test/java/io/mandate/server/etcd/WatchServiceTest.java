@@ -259,7 +259,7 @@ class WatchServiceTest {
             assertRefused(
                     two.send(watching("a").setWatchId(2)).next(),
                     "etcdserver: too many requests: a stream may have 2 watchers and this node 3, in 3221225472"
- + " bytes of its memory: cancel some, use another node, or give it a larger heap");
+                            + " bytes of its memory: cancel some, use another node, or give it a larger heap");
             assertThat(one.cancel(1).next().getCanceled()).isTrue();
             two.created(watching("a").setWatchId(2));
         }

@@ -192,7 +192,8 @@ class ClientPortTest {
                 "3.5.30",
                 "1",
                 Set.of(),
-                new Refusals(new TextMetrics()), () -> false);
+                new Refusals(new TextMetrics()),
+                () -> false);
         assertThatThrownBy(() -> ClientPort.start(List.of(new ClientPort.Address(port.address(), true, null)), content))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(String.valueOf(port.address().getPort()));

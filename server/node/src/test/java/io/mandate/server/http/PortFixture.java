@@ -94,7 +94,7 @@ final class PortFixture implements AutoCloseable {
                         "1.2.3",
                         origins,
                         new Refusals(metrics),
- () -> false),
+                        () -> false),
                 limits);
     }
 

@@ -118,7 +118,9 @@ class PortMemoryTest {
             assertThat(PortFixture.kv(other).range(PortFixture.range("a")).getCount())
                     .isEqualTo(7);
             channel.shutdownNow();
-            eventually("the end of all", () -> port.calls.stream().filter("cancelled"::equals).count() == 15);
+            eventually(
+                    "the end of all",
+                    () -> port.calls.stream().filter("cancelled"::equals).count() == 15);
             unread(other, WatchGrpc.getWatchMethod(), WatchRequest.getDefaultInstance());
             port.nextStream();
         }
@@ -162,7 +164,10 @@ class PortMemoryTest {
         AtomicLong nanos = new AtomicLong();
         AtomicInteger resumed = new AtomicInteger();
         UnsentAnswers unsent = new UnsentAnswers(
-                MemoryBudget.ofHeap(6_400).allowance(Share.UNSENT), new Refusals(new TextMetrics()), () -> false, nanos::get);
+                MemoryBudget.ofHeap(6_400).allowance(Share.UNSENT),
+                new Refusals(new TextMetrics()),
+                () -> false,
+                nanos::get);
         EmbeddedChannel slow = new EmbeddedChannel();
         EmbeddedChannel recent = new EmbeddedChannel();
         EmbeddedChannel waiting = new EmbeddedChannel();

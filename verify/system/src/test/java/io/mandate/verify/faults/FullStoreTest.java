@@ -189,8 +189,7 @@ class FullStoreTest {
     private static void shortenLogs(ProcessCluster cluster, ClusterNode node) {
         List<ClusterNode> running =
                 cluster.nodes().stream().filter(ClusterNode::isRunning).toList();
-        long before =
-                running.stream().mapToLong(FullStoreTest::snapshots).max().orElseThrow();
+        long before = running.stream().mapToLong(FullStoreTest::snapshots).max().orElseThrow();
         while (running.stream().anyMatch(each -> snapshots(each) < before + 2)) {
             if (!put(cluster, node, Values.LARGEST_ALLOWED, 0)) {
                 makeRoom(cluster, node);
@@ -199,7 +198,11 @@ class FullStoreTest {
     }
 
     private static long snapshots(ClusterNode node) {
-        return node.process().log().lines().filter(line -> line.contains("snapshot-saved")).count();
+        return node.process()
+                .log()
+                .lines()
+                .filter(line -> line.contains("snapshot-saved"))
+                .count();
     }
 
     /** Writes new keys until the store is full; returns their number. */
@@ -234,14 +237,18 @@ class FullStoreTest {
     }
 
     private void delete(ProcessCluster cluster, ClusterNode node, ByteString end) {
-        retried(cluster, () -> kv(node).deleteRange(DeleteRangeRequest.newBuilder()
-                .setKey(FIRST_KEY)
-                .setRangeEnd(end)
-                .build()));
+        retried(
+                cluster,
+                () -> kv(node).deleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(FIRST_KEY)
+                        .setRangeEnd(end)
+                        .build()));
         // A compaction keeps the tombstones of its own revision, so a later revision is needed.
-        retried(cluster, () -> kv(node).deleteRange(DeleteRangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("spare" + deletions++))
-                .build()));
+        retried(
+                cluster,
+                () -> kv(node).deleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("spare" + deletions++))
+                        .build()));
     }
 
     /** Does what the manual says about a full store; returns the revision of the compaction. */
@@ -252,11 +259,13 @@ class FullStoreTest {
         // The alarm of a refused write is proposed before the compaction, so it is applied by now.
         for (AlarmMember alarm : retried(cluster, () -> maintenance.alarm(AlarmRequest.getDefaultInstance()))
                 .getAlarmsList()) {
-            retried(cluster, () -> maintenance.alarm(AlarmRequest.newBuilder()
-                    .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                    .setMemberID(alarm.getMemberID())
-                    .setAlarm(alarm.getAlarm())
-                    .build()));
+            retried(
+                    cluster,
+                    () -> maintenance.alarm(AlarmRequest.newBuilder()
+                            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                            .setMemberID(alarm.getMemberID())
+                            .setAlarm(alarm.getAlarm())
+                            .build()));
         }
         return revision;
     }
@@ -277,11 +286,13 @@ class FullStoreTest {
     }
 
     private static RangeResponse count(ProcessCluster cluster, ClusterNode node) {
-        return retried(cluster, () -> kv(node).range(RangeRequest.newBuilder()
-                .setKey(FIRST_KEY)
-                .setRangeEnd(END_OF_KEYS)
-                .setCountOnly(true)
-                .build()));
+        return retried(
+                cluster,
+                () -> kv(node).range(RangeRequest.newBuilder()
+                        .setKey(FIRST_KEY)
+                        .setRangeEnd(END_OF_KEYS)
+                        .setCountOnly(true)
+                        .build()));
     }
 
     private static KVGrpc.KVBlockingStub kv(ClusterNode node) {

@@ -87,11 +87,15 @@ final class RequestsAtTheirLimits implements AutoCloseable {
                 .setRangeEnd(END_OF_KEYS)
                 .setPrevKv(true);
         for (int i = 0; i < 4; i++) {
-            unread(KVGrpc.getRangeMethod(), List.of(ALL.toBuilder().setLimit(1L << (4 * i)).build()));
+            unread(
+                    KVGrpc.getRangeMethod(),
+                    List.of(ALL.toBuilder().setLimit(1L << (4 * i)).build()));
             all.setStartRevision(i % 2 == 0 ? 0 : fromRevision).setFragment(i >= 2);
             unread(WatchGrpc.getWatchMethod(), Collections.nCopies(100, watch(all)));
         }
-        unread(WatchGrpc.getWatchMethod(), List.of(watch(WatchCreateRequest.newBuilder().setKey(LARGEST))));
+        unread(
+                WatchGrpc.getWatchMethod(),
+                List.of(watch(WatchCreateRequest.newBuilder().setKey(LARGEST))));
         unread(
                 LeaseGrpc.getLeaseKeepAliveMethod(),
                 Collections.nCopies(
@@ -145,15 +149,21 @@ final class RequestsAtTheirLimits implements AutoCloseable {
                     .setRequestPut(PutRequest.newBuilder().setKey(key(i)).setLease(LEASE)));
         }
         call(KVGrpc.getTxnMethod(), touches.build());
-        call(KVGrpc.getDeleteRangeMethod(), DeleteRangeRequest.newBuilder().setKey(LARGEST).build());
+        call(
+                KVGrpc.getDeleteRangeMethod(),
+                DeleteRangeRequest.newBuilder().setKey(LARGEST).build());
         for (int i = 0; i < 3; i++) {
             call(KVGrpc.getPutMethod(), put.setValue(LARGEST).build());
         }
         for (int i = 0; i < 100; i++) {
-            call(LeaseGrpc.getLeaseGrantMethod(), LeaseGrantRequest.newBuilder().setTTL(600).build());
+            call(
+                    LeaseGrpc.getLeaseGrantMethod(),
+                    LeaseGrantRequest.newBuilder().setTTL(600).build());
         }
         for (int i = 0; i < 20; i++) {
-            unread(LockGrpc.getLockMethod(), List.of(LockRequest.newBuilder().setName(END_OF_KEYS).build()));
+            unread(
+                    LockGrpc.getLockMethod(),
+                    List.of(LockRequest.newBuilder().setName(END_OF_KEYS).build()));
         }
         unread(
                 ElectionGrpc.getCampaignMethod(),

@@ -110,7 +110,9 @@ public final class Quota implements StateMachineListener {
         return heapBytes(keyspace) + moreBytes + copies > heapBytesMax;
     }
 
-    /** A put that keeps its value is a few bytes in the request, and a whole value in a snapshot and after a restart. */
+    /**
+     * A put that keeps its value is a few bytes in the request, and a whole value in a snapshot and after a restart.
+     */
     private long beyondItsBytes(TxnOperation operation) {
         if (operation instanceof TxnOperation.Put put) {
             return CHANGE_BYTES + (put.ignoreValue() ? presentValueBytes(put) : 0);

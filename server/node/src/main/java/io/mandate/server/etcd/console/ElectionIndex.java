@@ -164,8 +164,6 @@ final class ElectionIndex {
     }
 
     String notice() {
-        return incomplete
-                ? "Only " + keysMax + " keys were examined: elections and their leaders may be missing."
-                : "";
+        return incomplete ? "Only " + keysMax + " keys were examined: elections and their leaders may be missing." : "";
     }
 }
