@@ -79,7 +79,7 @@ public record MemoryBudget(long heapBytes, long directBytes) {
         System.gc();
         if (isHeapAbove(FULL_PERCENT)) {
             throw new NotEnoughMemoryException("the data do not fit into the heap of " + (heapBytes >> 20)
-                    + " MB: they are at least " + (groupBytes * groups >> 20)
+                    + " MB: they are at least " + ((groupBytes * groups) >> 20)
                     + " MB. Use the heap of the other members,"
                     + " which is twice their quota, and at least " + optionFor(groupBytes * groups));
         }
