@@ -154,7 +154,7 @@ final class Candidates implements AutoCloseable {
                 leader.name(), holds.substring("holds ".length()));
         Leader next = nextLeader(leader);
         timeline.note(
-                "%s leads %.0f ms later (a time to live is %d ms), and writes",
+                "%s leads %.0f ms later (a TTL is %d ms), and writes",
                 next.name(), (System.nanoTime() - stoppedNanos) / 1e6, ttl.toMillis());
         waiting.until(
                 ENTRIES_OF_THE_NEXT + " entries of the leaders after " + leader.name(),

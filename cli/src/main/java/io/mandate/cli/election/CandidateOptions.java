@@ -21,7 +21,7 @@ final class CandidateOptions {
             converter = DurationConverter.class,
             defaultValue = "5s",
             description = {
-                "Time to live of the leader's lease: how long a dead leader can remain undetected (${DEFAULT-VALUE}).",
+                "TTL of the leader's lease: how long a dead leader can remain undetected (${DEFAULT-VALUE}).",
                 "From 100ms with Mandate; whole seconds from 2s with etcd."
             })
     Duration ttl;

@@ -48,7 +48,7 @@ final class StoreCheckCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             defaultValue = "5s",
-            description = "Time to live of the election whose requests are counted (${DEFAULT-VALUE}).")
+            description = "TTL of the election whose requests are counted (${DEFAULT-VALUE}).")
     private Duration ttl;
 
     @Option(

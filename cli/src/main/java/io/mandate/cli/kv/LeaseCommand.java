@@ -72,7 +72,7 @@ public final class LeaseCommand implements Runnable {
             @Parameters(
                             paramLabel = "TTL",
                             converter = DurationConverter.class,
-                            description = "Time to live, at least 100ms. On etcd, whole seconds only.")
+                            description = "TTL, at least 100ms. On etcd, whole seconds only.")
                     Duration ttl) {
         Bounds.atLeast("TTL in milliseconds", ttl.toMillis(), TTL_MILLIS_MIN);
         try (StoreClient client = store.connect()) {

@@ -223,7 +223,7 @@ class LeaderScheduleTest {
         assertThat(tokens.get(tokens.size() - 1)).isGreaterThan(tokens.get(0));
     }
 
-    /** By less than the time to live, since the term would end otherwise. */
+    /** By less than the TTL, since the term would end otherwise. */
     @Test
     void aWallClockSetForwardIsNoticedWhileWaitingForASlot() {
         election(one).schedule(Schedule.fixedRate(Duration.ofMinutes(1))).start(work());

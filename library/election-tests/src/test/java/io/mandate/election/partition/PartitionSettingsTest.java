@@ -31,8 +31,8 @@ class PartitionSettingsTest {
         assertRefused("weight of 0", workload -> workload.weight(0));
         assertRefused("capacity of -1", workload -> workload.capacity(-1));
         assertRefused("rebalance delay of PT-0.001S", workload -> workload.rebalanceDelay(Duration.ofMillis(-1)));
-        assertRefused("time to live of PT216H", workload -> workload.ttl(Duration.ofDays(9)));
-        assertRefused("time to live of " + FOR_EVER, workload -> workload.ttl(FOR_EVER));
+        assertRefused("TTL of PT216H", workload -> workload.ttl(Duration.ofDays(9)));
+        assertRefused("TTL of " + FOR_EVER, workload -> workload.ttl(FOR_EVER));
         assertRefused("drain timeout of " + FOR_EVER, workload -> workload.drainTimeout(FOR_EVER));
         assertRefused("history of -1", workload -> workload.historyLength(-1));
         assertRefused("history of 201", workload -> workload.historyLength(201));

@@ -80,11 +80,11 @@ public final class RequestLimits {
     /** Checks the TTL of a new lease against the guarantees of the store. */
     public static void requireTtl(long ttlMillis, StoreGuarantees guarantees) {
         if (ttlMillis < guarantees.ttlMillisMin() || ttlMillis > TTL_MILLIS_MAX) {
-            throw new IllegalArgumentException("a time to live of " + ttlMillis + " ms is not between "
+            throw new IllegalArgumentException("a TTL of " + ttlMillis + " ms is not between "
                     + guarantees.ttlMillisMin() + " and " + TTL_MILLIS_MAX + " ms: choose another one");
         }
         if (ttlMillis % guarantees.ttlMillisStep() != 0) {
-            throw new IllegalArgumentException("a time to live of " + ttlMillis + " ms is no multiple of "
+            throw new IllegalArgumentException("a TTL of " + ttlMillis + " ms is no multiple of "
                     + guarantees.ttlMillisStep() + " ms: round it up");
         }
     }

@@ -40,11 +40,11 @@ public record StoreGuarantees(
                             + " them apart. Use a store whose versions outlive deletes");
         }
         if (ttlMillis < ttlMillisMin) {
-            throw new IllegalArgumentException("a time to live of " + ttlMillis + " ms is too short for " + store
+            throw new IllegalArgumentException("a TTL of " + ttlMillis + " ms is too short for " + store
                     + ", which keeps leases of " + ttlMillisMin + " ms and longer");
         }
         if (ttlMillis % ttlMillisStep != 0) {
-            throw new IllegalArgumentException("a time to live of " + ttlMillis + " ms cannot be kept by " + store
+            throw new IllegalArgumentException("a TTL of " + ttlMillis + " ms cannot be kept by " + store
                     + ", which counts in steps of " + ttlMillisStep + " ms; it would be rounded");
         }
     }

@@ -33,7 +33,7 @@ public final class Stores {
     public static LeaseStore open(String address, Duration timeout, ClassLoader adapters) {
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException(
-                    "a timeout of " + timeout + " is not above 0: choose one below a third of the time to live");
+                    "a timeout of " + timeout + " is not above 0: choose one below a third of the TTL");
         }
         int colon = address.indexOf(':');
         String scheme = address.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT);

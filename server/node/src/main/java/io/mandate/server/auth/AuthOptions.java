@@ -41,7 +41,7 @@ public record AuthOptions(
     public AuthOptions {
         if (tokenTtl.toSeconds() < 1 || tokenTtl.compareTo(TOKEN_TTL_MAX) > 0) {
             throw new IllegalArgumentException(
-                    "tokens' time to live of " + tokenTtl.toMillis() + " ms is not between a second and a year");
+                    "tokens' TTL of " + tokenTtl.toMillis() + " ms is not between a second and a year");
         }
         if (bcryptCost < BCRYPT_COST_MIN || bcryptCost > BCRYPT_COST_MAX) {
             throw new IllegalArgumentException(

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * An outage of a part of the store, or of all of it for less than the time to live, ends no term. A longer outage does,
+ * An outage of a part of the store, or of all of it for less than the TTL, ends no term. A longer outage does,
  * and afterwards the candidate campaigns again by itself.
  */
 @Tag("servers")

@@ -466,7 +466,7 @@ class EmulatedLeasesTest {
         assertThat(table.content(KeysRecord.nameFor("e/leader"))).doesNotContain("e/leader");
     }
 
-    /** The last renewal is seen after half a time to live at most, and one more passes until the lease is over. */
+    /** The last renewal is seen after half a TTL at most, and one more passes until the lease is over. */
     @Test
     void aDeadLeaderIsNoticedWithinOneAndAHalfTimesToLive() {
         for (int phase = 0; phase < 20; phase++) {

@@ -42,7 +42,7 @@ public record SessionOptions(long ttlMillis, double driftBound) {
     }
 
     private static IllegalArgumentException ttlOutOfBounds(String ttl) {
-        return new IllegalArgumentException("a time to live of " + ttl + " is not between " + TTL_MILLIS_MIN + " and "
+        return new IllegalArgumentException("a TTL of " + ttl + " is not between " + TTL_MILLIS_MIN + " and "
                 + TTL_MILLIS_MAX + " ms: choose how long a dead leader may go unnoticed");
     }
 

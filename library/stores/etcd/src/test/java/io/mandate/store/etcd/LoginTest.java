@@ -122,7 +122,7 @@ class LoginTest {
                 Leadership leadership = election.lead().get()) {
             Term term = leadership.term();
             Instant firstDeadline = term.deadline();
-            eventually("more than a time to live", () -> Instant.now().isAfter(firstDeadline));
+            eventually("more than a TTL", () -> Instant.now().isAfter(firstDeadline));
             term.requireValid(Duration.ZERO);
             assertThat(logins).hasValueGreaterThan(1);
         }
