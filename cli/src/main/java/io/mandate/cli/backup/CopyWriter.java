@@ -8,6 +8,7 @@ import io.mandate.cli.client.Keys;
 import io.mandate.cli.client.StoreClient;
 import io.mandate.cli.support.Fields;
 import io.mandate.election.store.StoreException;
+import io.mandate.etcdapi.MandateMetadata;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.Event;
 import io.mandate.etcdapi.KVGrpc;
@@ -36,8 +37,6 @@ final class CopyWriter {
     private static final int BYTES_MAX = 1 << 20;
     private static final int KEY_BYTES_SHOWN = 200;
 
-    private static final Metadata.Key<String> REVISION_ABOVE =
-            Metadata.Key.of("mandate-revision-above", Metadata.ASCII_STRING_MARSHALLER);
 
     private final CopiedStore destination;
     private final DestinationCheck check;
@@ -206,7 +205,7 @@ final class CopyWriter {
      */
     Optional<String> raiseAbove(long revision) {
         Metadata metadata = new Metadata();
-        metadata.put(REVISION_ABOVE, Long.toString(revision));
+        metadata.put(MandateMetadata.REVISION_ABOVE, Long.toString(revision));
         try {
             if (destination.revision() > revision) {
                 return Optional.empty();

@@ -19,6 +19,9 @@ public final class MandateMetadata {
     /** In the grant of a lease: its TTL in milliseconds, where etcd's message has only whole seconds. */
     public static final Metadata.Key<String> TTL_MILLIS = key("mandate-lease-ttl-millis");
 
+    /** In an empty transaction: a revision, in decimal digits, that the group's revision shall be above. */
+    public static final Metadata.Key<String> REVISION_ABOVE = key("mandate-revision-above");
+
     private MandateMetadata() {}
 
     private static Metadata.Key<String> key(String name) {

@@ -4,6 +4,7 @@ import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Compare;
+import io.mandate.keyspace.api.Comparison;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.Member;
@@ -32,6 +33,16 @@ final class RandomRequests {
         return new Request(command, new Request.RequestId(leaseId(), Math.max(1, next)));
     }
 
+    private Command publishMember() {
+        return new Command.PublishMember(
+                new Member(1 + random.nextInt(3), "m", List.of("http://p"), List.of("http://c" + random.nextInt(2))));
+    }
+
+    private Comparison comparison() {
+        long id = random.nextLong();
+        return random.nextBoolean() ? new Comparison.Begin(id) : new Comparison.Report(id, 1, random.nextLong());
+    }
+
     private LeaseCheckpoint checkpoint(long clockNanos) {
         List<LeaseCheckpoint.End> ends = IntStream.rangeClosed(1, 10)
                 .mapToObj(grant -> new LeaseCheckpoint.End(leaseId(), grant, clockNanos + grant))
@@ -53,9 +64,7 @@ final class RandomRequests {
             case 5 ->
                 new Command.SetAlarm(
                         new Alarm(1 + random.nextInt(3), any(Alarm.Kind.values())), random.nextInt(4) == 0);
-            case 6 ->
-                new Command.PublishMember(new Member(
-                        1 + random.nextInt(3), "m", List.of("http://p"), List.of("http://c" + random.nextInt(2))));
+            case 6 -> random.nextBoolean() ? publishMember() : comparison();
             case 7, 8 -> new TxnOperation.DeleteRange(keys(), random.nextBoolean());
             case 9, 10, 11, 12, 13 -> txn(revision, 3);
             default -> put();

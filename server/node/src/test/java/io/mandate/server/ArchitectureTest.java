@@ -52,6 +52,8 @@ class ArchitectureTest {
             .definedBy("io.mandate.server.watch")
             .layer("lease")
             .definedBy("io.mandate.server.lease")
+            .layer("comparison")
+            .definedBy("io.mandate.server.comparison")
             .layer("raft")
             .definedBy(resideInAPackage("io.mandate.server.raft..").and(resideOutsideOfPackage("..raft.transport")))
             .layer("transport")
@@ -76,8 +78,10 @@ class ArchitectureTest {
             .mayOnlyBeAccessedByLayers("node", "metrics", "etcd")
             .whereLayer("lease")
             .mayOnlyBeAccessedByLayers("node", "metrics", "etcd")
+            .whereLayer("comparison")
+            .mayOnlyBeAccessedByLayers("node")
             .whereLayer("raft")
-            .mayOnlyBeAccessedByLayers("node", "metrics", "http", "etcd", "watch", "lease", "migration")
+            .mayOnlyBeAccessedByLayers("node", "metrics", "http", "etcd", "watch", "lease", "comparison", "migration")
             .whereLayer("transport")
             .mayOnlyBeAccessedByLayers("raft", "node", "metrics");
 

@@ -1,13 +1,15 @@
 package io.mandate.server.comparison;
 
-import io.mandate.server.raft.group.RaftReplica;
+import io.mandate.server.raft.Replica;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,14 +27,10 @@ public final class Comparisons implements AutoCloseable {
      *
      * @param diverged stops this node, for the given reason
      */
-    public Comparisons(List<RaftReplica> replicas, Consumer<String> diverged) {
-        this.groups = replicas.stream()
-                .map(replica -> new ReplicaComparison(
-                        replica.group(),
-                        replica,
-                        () -> replica.appliedConfiguration().voters(),
-                        task -> thread.execute(() -> run(task)),
-                        diverged))
+    public Comparisons(List<? extends Replica> replicas, Consumer<String> diverged) {
+        Executor executor = task -> thread.execute(() -> run(task));
+        this.groups = IntStream.range(0, replicas.size())
+                .mapToObj(group -> new ReplicaComparison(group, replicas.get(group), executor, diverged))
                 .toList();
     }
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <table>
  *   <caption>Conclusions</caption>
  *   <tr><th>reports</th><th>the member that differs</th><th>the others</th></tr>
- *   <tr><td>a majority agrees</td><td>stops, and is repaired at its next start</td><td>raise DIVERGED, and go on</td></tr>
+ *   <tr><td>a majority agrees</td><td>stops until it is repaired</td><td>raise DIVERGED, and go on</td></tr>
  *   <tr><td>no majority agrees</td><td colspan="2">raise CORRUPT, which refuses all writes</td></tr>
  *   <tr><td>all agree</td><td>–</td><td>clear DIVERGED</td></tr>
  * </table>
@@ -70,7 +70,6 @@ final class ReplicaComparison implements StateMachineListener {
 
     private final int group;
     private final Replica replica;
-    private final Supplier<List<Long>> voters;
     private final Executor executor;
     private final Consumer<String> diverged;
 
@@ -89,15 +88,13 @@ final class ReplicaComparison implements StateMachineListener {
     /**
      * Registers with the replica, which must not be started yet.
      *
-     * @param voters the group's voters as of the last applied entry
      * @param executor runs one task at a time, and drops them when the node stops; hashing may take it seconds
      * @param diverged stops this node, for the given reason
      */
     ReplicaComparison(
-            int group, Replica replica, Supplier<List<Long>> voters, Executor executor, Consumer<String> diverged) {
+            int group, Replica replica, Executor executor, Consumer<String> diverged) {
         this.group = group;
         this.replica = replica;
-        this.voters = voters;
         this.executor = executor;
         this.diverged = diverged;
         replica.addListener(this);
@@ -117,7 +114,7 @@ final class ReplicaComparison implements StateMachineListener {
         ticksSinceLast++;
         boolean isDue = ownIsDue
                 || (ticksSinceLast >= INTERVAL_TICKS && replica.status().isLeader());
-        if (isDue && voters.get().size() > 1 && replica.mayProposeFormat2()) {
+        if (isDue && replica.voters().size() > 1 && replica.mayProposeFormat2()) {
             begin();
         }
         for (Open comparison : open.values()) {
@@ -154,7 +151,7 @@ final class ReplicaComparison implements StateMachineListener {
         if (overtaken != null) {
             overtaken.content().close();
         }
-        Open comparison = new Open(voters.get());
+        Open comparison = new Open(replica.voters());
         executor.execute(() -> begun(step.id(), comparison));
     }
 

@@ -7,6 +7,7 @@ import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.loop.Stall;
 import io.mandate.server.memory.MemoryBudget;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -110,6 +111,11 @@ public interface Replica {
     /** The thread of this node that makes no progress, if there is one. */
     default Optional<Stall> stall() {
         return Optional.empty();
+    }
+
+    /** The ids of the group's voters, as of the last applied entry. */
+    default List<Long> voters() {
+        return List.of(status().memberId());
     }
 
     /** Whether this node is connected to so many of the group's voters that an election can succeed. */

@@ -40,7 +40,7 @@ class ReplicaComparisonTest {
         Member(long id) {
             this.id = id;
             this.comparison =
-                    new ReplicaComparison(0, this, () -> List.of(1L, 2L, 3L), tasks::add, reason -> stopped.add(id));
+                    new ReplicaComparison(0, this, tasks::add, reason -> stopped.add(id));
         }
 
         void apply(Request request) {
@@ -58,6 +58,11 @@ class ReplicaComparisonTest {
             log.add(request.command());
             members.forEach(member -> member.apply(request));
             return CompletableFuture.completedFuture(new Outcome.Done(1));
+        }
+
+        @Override
+        public List<Long> voters() {
+            return List.of(1L, 2L, 3L);
         }
 
         @Override

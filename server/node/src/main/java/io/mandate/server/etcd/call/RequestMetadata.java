@@ -13,6 +13,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.mandate.etcdapi.MandateMetadata;
 import io.mandate.etcdapi.AuthGrpc;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.keyspace.api.Request.RequestId;
@@ -43,7 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestMetadata implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
-    private static final Metadata.Key<String> REVISION_ABOVE = key("mandate-revision-above");
     private static final Pattern REQUEST_ID_FORM = Pattern.compile("([0-9a-f]{1,16})/([1-9][0-9]{0,17})");
 
     /** The shortest TTL: it must cover renewals at every third of it, and a failover of the store. */
@@ -141,7 +141,7 @@ public final class RequestMetadata implements ServerInterceptor {
             }
             context = context.withValue(TTL, Long.parseLong(ttlMillis));
         }
-        String above = metadata.get(REVISION_ABOVE);
+        String above = metadata.get(MandateMetadata.REVISION_ABOVE);
         if (above != null) {
             context = context.withValue(ABOVE, above);
         }

@@ -187,8 +187,13 @@ public final class RaftReplica implements Replica {
     }
 
     @Override
+    public List<Long> voters() {
+        return applier.appliedConfiguration().voters();
+    }
+
+    @Override
     public boolean reachesMajority() {
-        List<Long> voters = applier.appliedConfiguration().voters();
+        List<Long> voters = voters();
         long reached = voters.stream()
                 .filter(voter -> voter == context.self() || context.network().isConnected(voter))
                 .count();

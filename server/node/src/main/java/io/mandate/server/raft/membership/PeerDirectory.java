@@ -141,8 +141,15 @@ public final class PeerDirectory {
         reported.keySet().removeIf(member -> !urls.containsKey(member) && !mayBeNew());
         reported.forEach(urls::putIfAbsent);
         urls.remove(self);
+        urls.entrySet().removeIf(member -> hasSuccessor(member.getKey(), member.getValue()));
         network.changeMembers(urls.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, member -> addresses(member.getKey(), member.getValue()))));
+    }
+
+    /** The node at that URL has a new id now, and would take a second connection from this one for a clone's. */
+    private boolean hasSuccessor(long id, String peerUrl) {
+        Members decided = members();
+        return decided.removed().contains(id) && decided.peerUrls().containsValue(peerUrl);
     }
 
     private void know(Members latest) {
