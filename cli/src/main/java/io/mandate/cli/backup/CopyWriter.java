@@ -8,11 +8,11 @@ import io.mandate.cli.client.Keys;
 import io.mandate.cli.client.StoreClient;
 import io.mandate.cli.support.Fields;
 import io.mandate.election.store.StoreException;
-import io.mandate.etcdapi.MandateMetadata;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.Event;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;
+import io.mandate.etcdapi.MandateMetadata;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RequestOp;
@@ -36,7 +36,6 @@ final class CopyWriter {
 
     private static final int BYTES_MAX = 1 << 20;
     private static final int KEY_BYTES_SHOWN = 200;
-
 
     private final CopiedStore destination;
     private final DestinationCheck check;

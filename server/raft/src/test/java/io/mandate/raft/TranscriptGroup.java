@@ -71,6 +71,8 @@ final class TranscriptGroup {
         return message.toString()
                 .replaceFirst("\\[from=\\d+, to=\\d+, ", "[")
                 .replaceFirst("nonce=-?\\d+, ", "")
+                .replace("[response=AppendResponse[", "[[")
+                .replace("committedIndex=", "commit=")
                 .replace("Snapshot[", "[");
     }
 

@@ -36,8 +36,10 @@ class DataDirectoryTest {
                 assertThat(NodeContent.members(root)).as(name).isEqualTo(release.lines("node/members.txt"));
             }
             if (release == Release.LATEST) {
+                // The header has the highest version, and a checksum follows what the release reads.
+                String released = release.lines("node/hello.txt").get(0);
                 assertThat(cluster.helloOf("a"))
-                        .isEqualTo(release.lines("node/hello.txt").get(0));
+                        .matches("01010000000000000003" + released.substring(20) + "[0-9a-f]{8}");
             }
             assertGoesOn(cluster.client("d"));
             assertThatThrownBy(() -> cluster.client("a").as("root").inGroup(2).put("new", "", 0))

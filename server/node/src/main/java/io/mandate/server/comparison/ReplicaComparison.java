@@ -91,8 +91,7 @@ final class ReplicaComparison implements StateMachineListener {
      * @param executor runs one task at a time, and drops them when the node stops; hashing may take it seconds
      * @param diverged stops this node, for the given reason
      */
-    ReplicaComparison(
-            int group, Replica replica, Executor executor, Consumer<String> diverged) {
+    ReplicaComparison(int group, Replica replica, Executor executor, Consumer<String> diverged) {
         this.group = group;
         this.replica = replica;
         this.executor = executor;

@@ -143,6 +143,7 @@ final class UnsentAnswers {
             }
         }
 
+        @SuppressWarnings("NonAtomicVolatileUpdate") // the caller holds the lock
         private void hold(long more) {
             if (lagging.add(this)) {
                 sinceNanos = nanoTime.getAsLong();

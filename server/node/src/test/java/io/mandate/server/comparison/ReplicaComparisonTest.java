@@ -39,8 +39,7 @@ class ReplicaComparisonTest {
 
         Member(long id) {
             this.id = id;
-            this.comparison =
-                    new ReplicaComparison(0, this, tasks::add, reason -> stopped.add(id));
+            this.comparison = new ReplicaComparison(0, this, tasks::add, reason -> stopped.add(id));
         }
 
         void apply(Request request) {

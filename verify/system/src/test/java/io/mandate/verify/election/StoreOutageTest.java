@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * An outage of a part of the store, or of all of it for less than the TTL, ends no term. A longer outage does,
- * and afterwards the candidate campaigns again by itself.
+ * An outage of a part of the store, or of all of it for less than the TTL, ends no term. A longer outage does, and
+ * afterwards the candidate campaigns again by itself.
  */
 @Tag("servers")
 class StoreOutageTest {

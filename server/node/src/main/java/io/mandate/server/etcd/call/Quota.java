@@ -167,7 +167,7 @@ public final class Quota implements StateMachineListener {
                 keyspace.leaseCount(),
                 heapBytes(keyspace),
                 heapBytesMax,
-                MemoryBudget.optionFor(2 * groups * Math.max(keyspace.sizeBytes(), quotaBytes)));
+                MemoryBudget.optionFor(2L * groups * Math.max(keyspace.sizeBytes(), quotaBytes)));
         replica.propose(Request.of(new Command.SetAlarm(alarm, true)))
                 .whenComplete((outcome, failure) -> raising.set(false));
     }

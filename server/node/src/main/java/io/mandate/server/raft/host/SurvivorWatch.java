@@ -67,8 +67,8 @@ final class SurvivorWatch implements PeerListener {
     }
 
     /**
-     * A member that has accepted this disk cannot have known another one: whoever says so at its address is a stray
-     * node. And a member that joined later is younger than this disk.
+     * A member that has accepted this disk cannot have known another one: a node that says so at its address is a stray
+     * one. And a member that joined later is younger than this disk.
      */
     private boolean isFounderThatNeverAccepted(long member) {
         return identity.isBootstrapped()

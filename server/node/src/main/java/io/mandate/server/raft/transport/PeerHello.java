@@ -118,8 +118,8 @@ public record PeerHello(
             return new VersionsApartException(
                     member,
                     "member " + Long.toHexString(member) + " runs build 5c16062 or an older one, whose peer protocol no"
-                            + " later release speaks: stop all nodes, and start each with the new release on its own data"
-                            + " directory, which is then migrated");
+                            + " later release speaks: stop all nodes, and start each with the new release on its own"
+                            + " data directory, which is then migrated");
         }
 
         /** The id of the other node, 0 if its hello does not tell. */

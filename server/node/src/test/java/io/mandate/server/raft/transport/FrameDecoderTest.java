@@ -83,8 +83,10 @@ class FrameDecoderTest {
             for (int bit = 0; bit < 8 * whole.length; bit++) {
                 EmbeddedChannel other = new EmbeddedChannel(new FrameDecoder());
                 ByteBuf damaged = flipped(whole, bit);
-                catchThrowable(() -> other.writeInbound(damaged));
-                assertThat(other.inboundMessages()).as("bit %d", bit).hasSize(bit == flagBit ? 1 : 0);
+                Throwable refusal = catchThrowable(() -> other.writeInbound(damaged));
+                assertThat(other.inboundMessages())
+                        .as("bit %d: %s", bit, refusal)
+                        .hasSize(bit == flagBit ? 1 : 0);
             }
         }
     }

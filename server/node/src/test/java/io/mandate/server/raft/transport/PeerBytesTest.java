@@ -179,7 +179,7 @@ class PeerBytesTest {
         byte[] old = HexFormat.of().parseHex(HELLO_OF_VERSION_TWO);
         old[13] = 3; // the highest version
         old[5] = FrameChecksums.SEALED; // the type and the checksum at the end, which version 2 does not read
-        old[3] += Integer.BYTES;
+        old[3] = (byte) (old[3] + Integer.BYTES);
         assertThat(own).startsWith(old).hasSize(old.length + Integer.BYTES);
     }
 
