@@ -52,8 +52,8 @@ final class NodeRun {
         });
         node.removal().thenAccept(why -> {
             System.err.println("mandate: this node is no member any more and is stopping: " + why
-                    + ". Its data are not needed: to let it take part again, add it with 'mandate member add', and"
-                    + " start it with an empty --data-dir and --initial-cluster-state existing");
+                    + ". Its data are not needed: to let it take part again, add it with 'mandate member add', empty"
+                    + " its --data-dir, and start it with --initial-cluster-state existing");
             end.complete(ExitCode.REMOVED);
         });
         return end.join();

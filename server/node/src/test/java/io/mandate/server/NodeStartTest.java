@@ -115,13 +115,17 @@ class NodeStartTest {
 
     @Test
     void aDirectoryInUseIsRefusedAndItsOwnerIsNotAffected() throws Exception {
+        Footprint before = Footprint.now(); // the owner starts threads as it goes
         try (Node owner = Node.start(options().build())) {
             owner.ready().get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
             NodeOptions second = options(directory.resolve("data"), FreePorts.one(), peerPort)
                     .build();
-            assertStartFails(second, IdentityException.class, "in use", "--data-dir");
+            assertThatThrownBy(() -> Node.start(second))
+                    .isInstanceOf(IdentityException.class)
+                    .hasMessageContainingAll("in use", "--data-dir");
             assertThat(owner.failure()).isNotDone();
         }
+        before.awaitReleased();
         startAndStop(options().build());
     }
 

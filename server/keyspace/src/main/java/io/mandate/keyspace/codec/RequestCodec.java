@@ -25,25 +25,6 @@ import org.jspecify.annotations.Nullable;
  * existing ones must not change.
  */
 public final class RequestCodec {
-    private static final int RANGE = 1;
-    private static final int PUT = 2;
-    private static final int DELETE_RANGE = 3;
-    private static final int TXN = 4;
-    private static final int COMPACT = 5;
-    private static final int LEASE_GRANT = 6;
-    private static final int LEASE_REVOKE = 7;
-    private static final int LEASE_EXPIRE = 8;
-    private static final int SET_ALARM = 9;
-    private static final int PUBLISH_MEMBER = 10;
-    private static final int AUTH_CHANGE = 11;
-    private static final int AUTH_FENCE = 12;
-    private static final int LOGIN = 13;
-    private static final int BEGIN_RECOVERY = 14;
-    private static final int FINISH_RECOVERY = 15;
-    private static final int LEASE_CHECKPOINT = 16;
-    private static final int COMPARISON = 17;
-    private static final int RAISE_REVISION = 18;
-
     /** Precedes the origin of a recovery. It is no valid bump, so 1230f2af refuses what it would finish differently. */
     private static final long WITH_ORIGIN = -2;
 
@@ -106,7 +87,7 @@ public final class RequestCodec {
         Request.RequestId id = request.id();
         long owner = id == null ? 0 : id.owner();
         boolean checked = request.authVersion() != Request.UNCHECKED;
-        sink.octet(request.command().accept(COMMAND_TAG)
+        sink.octet(request.command().accept(Tags.OF_COMMAND)
                 | (id == null ? 0 : WITH_ID)
                 | (owner == 0 ? 0 : WITH_OWNER)
                 | (checked ? CHECKED : 0));
@@ -125,24 +106,24 @@ public final class RequestCodec {
 
     private static Command command(int tag, Source in) {
         return switch (tag) {
-            case PUT -> put(in);
-            case DELETE_RANGE -> deleteRange(in);
-            case TXN -> txn(in);
-            case COMPACT -> new Command.Compact(in.number());
-            case LEASE_GRANT -> new Command.LeaseGrant(in.number(), in.number());
-            case LEASE_REVOKE -> new Command.LeaseRevoke(in.number());
-            case LEASE_EXPIRE ->
+            case Tags.PUT -> put(in);
+            case Tags.DELETE_RANGE -> deleteRange(in);
+            case Tags.TXN -> txn(in);
+            case Tags.COMPACT -> new Command.Compact(in.number());
+            case Tags.LEASE_GRANT -> new Command.LeaseGrant(in.number(), in.number());
+            case Tags.LEASE_REVOKE -> new Command.LeaseRevoke(in.number());
+            case Tags.LEASE_EXPIRE ->
                 new Command.LeaseExpire(in.number(), in.list(each -> new Command.Expiry(each.number(), each.number())));
-            case LEASE_CHECKPOINT -> UpkeepCodec.checkpoint(in);
-            case COMPARISON -> UpkeepCodec.comparison(in);
-            case SET_ALARM -> new Command.SetAlarm(alarm(in), in.flag());
-            case PUBLISH_MEMBER -> new Command.PublishMember(member(in));
-            case AUTH_CHANGE -> AuthCodec.change(in);
-            case AUTH_FENCE -> new Command.AuthFence(in.number());
-            case LOGIN -> AuthCodec.login(in);
-            case RAISE_REVISION -> new Command.RaiseRevision(in.number(), in.number());
-            case BEGIN_RECOVERY -> recovery(in);
-            case FINISH_RECOVERY -> new Command.FinishRecovery(in.number());
+            case Tags.LEASE_CHECKPOINT -> UpkeepCodec.checkpoint(in);
+            case Tags.COMPARISON -> UpkeepCodec.comparison(in);
+            case Tags.SET_ALARM -> new Command.SetAlarm(alarm(in), in.flag());
+            case Tags.PUBLISH_MEMBER -> new Command.PublishMember(member(in));
+            case Tags.AUTH_CHANGE -> AuthCodec.change(in);
+            case Tags.AUTH_FENCE -> new Command.AuthFence(in.number());
+            case Tags.LOGIN -> AuthCodec.login(in);
+            case Tags.RAISE_REVISION -> new Command.RaiseRevision(in.number(), in.number());
+            case Tags.BEGIN_RECOVERY -> recovery(in);
+            case Tags.FINISH_RECOVERY -> new Command.FinishRecovery(in.number());
             default -> throw in.malformed("no command has tag " + tag);
         };
     }
@@ -150,10 +131,10 @@ public final class RequestCodec {
     private static TxnOperation operation(Source in) {
         int tag = in.octet();
         return switch (tag) {
-            case RANGE -> range(in);
-            case PUT -> put(in);
-            case DELETE_RANGE -> deleteRange(in);
-            case TXN -> txn(in);
+            case Tags.RANGE -> range(in);
+            case Tags.PUT -> put(in);
+            case Tags.DELETE_RANGE -> deleteRange(in);
+            case Tags.TXN -> txn(in);
             default -> throw in.malformed("no operation has tag " + tag);
         };
     }
@@ -286,118 +267,31 @@ public final class RequestCodec {
         return new Member(id, name, peerUrls, in.list(Source::text));
     }
 
-    private static final Command.Handler<Integer> COMMAND_TAG = new Command.Handler<>() {
-        @Override
-        public Integer put(TxnOperation.Put put) {
-            return PUT;
-        }
-
-        @Override
-        public Integer deleteRange(TxnOperation.DeleteRange deleteRange) {
-            return DELETE_RANGE;
-        }
-
-        @Override
-        public Integer txn(TxnOperation.Txn txn) {
-            return TXN;
-        }
-
-        @Override
-        public Integer compact(Command.Compact compact) {
-            return COMPACT;
-        }
-
-        @Override
-        public Integer leaseGrant(Command.LeaseGrant grant) {
-            return LEASE_GRANT;
-        }
-
-        @Override
-        public Integer leaseRevoke(Command.LeaseRevoke revoke) {
-            return LEASE_REVOKE;
-        }
-
-        @Override
-        public Integer leaseExpire(Command.LeaseExpire expire) {
-            return LEASE_EXPIRE;
-        }
-
-        @Override
-        public Integer leaseCheckpoint(LeaseCheckpoint checkpoint) {
-            return LEASE_CHECKPOINT;
-        }
-
-        @Override
-        public Integer comparison(Comparison comparison) {
-            return COMPARISON;
-        }
-
-        @Override
-        public Integer setAlarm(Command.SetAlarm setAlarm) {
-            return SET_ALARM;
-        }
-
-        @Override
-        public Integer publishMember(Command.PublishMember publishMember) {
-            return PUBLISH_MEMBER;
-        }
-
-        @Override
-        public Integer authChange(AuthChange change) {
-            return AUTH_CHANGE;
-        }
-
-        @Override
-        public Integer authFence(Command.AuthFence fence) {
-            return AUTH_FENCE;
-        }
-
-        @Override
-        public Integer login(Command.Login login) {
-            return LOGIN;
-        }
-
-        @Override
-        public Integer raiseRevision(Command.RaiseRevision raise) {
-            return RAISE_REVISION;
-        }
-
-        @Override
-        public Integer beginRecovery(Recovery recovery) {
-            return BEGIN_RECOVERY;
-        }
-
-        @Override
-        public Integer finishRecovery(Command.FinishRecovery finish) {
-            return FINISH_RECOVERY;
-        }
-    };
-
     /** Writes an operation of a transaction, with its tag. */
     private record OperationWriter(Sink sink) implements TxnOperation.Handler<Boolean> {
         @Override
         public Boolean range(TxnOperation.Range range) {
-            sink.octet(RANGE);
+            sink.octet(Tags.RANGE);
             RequestCodec.range(range, sink);
             return true;
         }
 
         @Override
         public Boolean put(TxnOperation.Put put) {
-            sink.octet(PUT);
+            sink.octet(Tags.PUT);
             RequestCodec.put(put, sink);
             return true;
         }
 
         @Override
         public Boolean deleteRange(TxnOperation.DeleteRange deleteRange) {
-            sink.octet(DELETE_RANGE);
+            sink.octet(Tags.DELETE_RANGE);
             return new CommandWriter(sink).deleteRange(deleteRange);
         }
 
         @Override
         public Boolean txn(TxnOperation.Txn txn) {
-            sink.octet(TXN);
+            sink.octet(Tags.TXN);
             return new CommandWriter(sink).txn(txn);
         }
     }

@@ -64,7 +64,8 @@ class RaftHostTest {
             CompletableFuture<String> failure = cluster.host(1).failure();
             String value = "v".repeat(VALUE_BYTES);
             for (int put = 0; put < SEGMENT_BYTES / VALUE_BYTES + 1 && !failure.isDone(); put++) {
-                leader.propose(Request.of(TxnOperation.Put.of(Bytes.utf8("k"), Bytes.utf8(value))));
+                TestCluster.get(leader.propose(Request.of(TxnOperation.Put.of(Bytes.utf8("k"), Bytes.utf8(value))))
+                        .handle((outcome, refused) -> true));
             }
             assertThat(TestCluster.get(failure))
                     .isEqualTo("the log in " + log + " has failed and refuses writes: " + next
