@@ -24,12 +24,16 @@ final class DirectoryDisk implements LogDisk {
 
     /** Opens a directory, which is created durably if it does not exist. */
     static DirectoryDisk at(Path directory, Histogram forces) throws IOException {
+        createIfMissing(directory);
+        return new DirectoryDisk(directory, forces);
+    }
+
+    private static void createIfMissing(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Path parent = Objects.requireNonNull(directory.toAbsolutePath().getParent());
             Files.createDirectories(directory);
             force(parent);
         }
-        return new DirectoryDisk(directory, forces);
     }
 
     @Override
@@ -41,6 +45,7 @@ final class DirectoryDisk implements LogDisk {
 
     @Override
     public LogFile create(String name) throws IOException {
+        createIfMissing(directory); // the scrub heals a log that was deleted with its directory
         return new DiskFile(directory.resolve(name), StandardOpenOption.CREATE_NEW, forces);
     }
 

@@ -43,7 +43,9 @@ final class IdentityFile {
         String owner = found.get(NODE);
         if (!node.equals(owner)) {
             throw new IdentityException("data directory " + directory + " belongs to another node or cluster: to "
-                    + owner + ", and this is " + node + ". Check --data-dir, --name and --initial-cluster-token");
+                    + owner + ", and this is " + node
+                    + ". Check --data-dir, --name and --initial-cluster-token. If they are right, start with an empty"
+                    + " --data-dir and --initial-cluster-state existing");
         }
     }
 

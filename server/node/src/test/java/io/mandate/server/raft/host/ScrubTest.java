@@ -102,6 +102,17 @@ class ScrubTest {
     }
 
     @Test
+    void aLogThatIsDeletedWithItsDirectoryIsReplaced() throws IOException {
+        Path log = directory.resolve("member-1/log");
+        Files.delete(log.resolve("0000000000000001.log"));
+        Files.delete(log);
+        assertThat(damageAfterAPass()).isEqualTo(1);
+        eventually("a new segment", () -> Files.exists(log.resolve("0000000000000002.log")));
+        eventually("a pass that finds nothing", () -> damageAfterAPass() == damageAfterAPass());
+        assertHealed(Math.toIntExact(cluster.host(1).damageFound()));
+    }
+
+    @Test
     void smallFilesAreWrittenAnew() throws IOException {
         Damage.FLIPPED.doTo(directory.resolve("member-1/identity"));
         Damage.MISSING.doTo(directory.resolve("member-1/members"));
