@@ -108,7 +108,7 @@ class ScrubTest {
         Files.delete(log);
         assertThat(damageAfterAPass()).isEqualTo(1);
         eventually("a new segment", () -> Files.exists(log.resolve("0000000000000002.log")));
-        eventually("a pass that finds nothing", () -> damageAfterAPass() == damageAfterAPass());
+        eventually("a pass that finds nothing", () -> cluster.host(1).damageFound() == damageAfterAPass());
         assertHealed(Math.toIntExact(cluster.host(1).damageFound()));
     }
 
