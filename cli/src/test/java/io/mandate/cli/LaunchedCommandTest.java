@@ -209,7 +209,8 @@ class LaunchedCommandTest {
         assertThat(atTerminal("$mandate snapshot save saved $endpoints"))
                 .containsSubsequence("saving [####################] 100%", Terminal.CLEAR_LINE + "\u001b[1mSAVED");
         assertThat(atTerminal("$mandate snapshot restore saved --data-dir restored"))
-                .containsSubsequence("checking [", "restoring [", Terminal.CLEAR_LINE + "restored the data");
+                .containsSubsequence(
+                        "checking [", "restoring [", Terminal.CLEAR_LINE + "mandate: new fencing", "restored the data");
         assertThat(atTerminal("$mandate snapshot save saved $endpoints 2>&1 | cat; NO_COLOR=1 $mandate get --help"))
                 .contains("SAVED", "Usage")
                 .doesNotContain("\u001b", "saving");
