@@ -54,6 +54,9 @@ class FullStoreTest {
     private static final String NO_SPACE = "database space exceeded";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+    /** A small heap that is three quarters full has no room for the copies of a largest value. */
+    private static final ByteString OVERWRITTEN = LARGEST.substring(0, 128 << 10);
+
     enum Values {
         SMALLEST(ByteString.EMPTY, OPERATIONS_MAX),
         LARGEST_ALLOWED(LARGEST, 1);
@@ -191,8 +194,11 @@ class FullStoreTest {
                 cluster.nodes().stream().filter(ClusterNode::isRunning).toList();
         long before = running.stream().mapToLong(FullStoreTest::snapshots).max().orElseThrow();
         while (running.stream().anyMatch(each -> snapshots(each) < before + 2)) {
-            if (!put(cluster, node, Values.LARGEST_ALLOWED, 0)) {
+            if (!put(cluster, node, OVERWRITTEN, 1, 0)) {
                 makeRoom(cluster, node);
+                assertThat(put(cluster, node, OVERWRITTEN, 1, 0))
+                        .as("a write after the remedy")
+                        .isTrue();
             }
         }
     }
@@ -215,11 +221,15 @@ class FullStoreTest {
     }
 
     private static boolean put(ProcessCluster cluster, ClusterNode node, Values values, int first) {
+        return put(cluster, node, values.value, values.perRequest, first);
+    }
+
+    private static boolean put(ProcessCluster cluster, ClusterNode node, ByteString value, int count, int first) {
         TxnRequest.Builder puts = TxnRequest.newBuilder();
-        for (int i = 0; i < values.perRequest; i++) {
+        for (int i = 0; i < count; i++) {
             puts.addSuccess(RequestOp.newBuilder()
                     .setRequestPut(
-                            PutRequest.newBuilder().setKey(key(first + i)).setValue(values.value)));
+                            PutRequest.newBuilder().setKey(key(first + i)).setValue(value)));
         }
         try {
             retried(cluster, () -> kv(node).txn(puts.build()));
