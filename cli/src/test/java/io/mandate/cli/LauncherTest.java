@@ -232,6 +232,10 @@ class LauncherTest {
                 .filteredOn(line -> line.matches("<-XX:.Use.*GC>"))
                 .map(line -> line.contains("Serial"))
                 .containsExactly(true, true, true, true, false);
+        assertThat(outcome.lines())
+                .as("room for the pools of buffers, beside each small heap of a node")
+                .filteredOn("<-XX:MaxDirectMemorySize=256m>"::equals)
+                .hasSize(3);
     }
 
     @ParameterizedTest

@@ -29,9 +29,10 @@ public record MemoryBudget(long heapBytes, long directBytes) {
         return new MemoryBudget(heapBytes, heapBytes);
     }
 
-    /** All that this JVM may use. */
+    /** All that this JVM may use. Direct memory beyond the size of the heap is left to the pools of buffers. */
     public static MemoryBudget ofThisJvm() {
-        return new MemoryBudget(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return new MemoryBudget(heapBytes, Math.min(heapBytes, PlatformDependent.maxDirectMemory()));
     }
 
     /** The size of a share, for all groups together. */

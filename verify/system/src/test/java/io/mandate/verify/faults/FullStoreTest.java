@@ -77,7 +77,7 @@ class FullStoreTest {
 
     private int deletions;
 
-    @Tag("servers")
+    @Tag("long")
     @ParameterizedTest
     @EnumSource
     void withAHeapOf64Megabytes(Values values) throws Exception {
