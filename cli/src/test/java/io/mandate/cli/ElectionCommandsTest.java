@@ -204,11 +204,11 @@ class ElectionCommandsTest {
     void theHistoryTellsTheLatestFirst() throws Exception {
         lead("ended", "ada").close();
         try (Leadership leads = lead("ended", "bob")) {
-            // The history is written after the term has begun or ended, so readers may have to wait for it.
+            // The history is written after a term has begun or ended, and the two writes may arrive in any order.
             List<String> lines = eventually(
                     "two terms, one of them over",
                     () -> mandate("history", "ended").out(),
-                    printed -> printed.size() == 3 && !printed.get(2).endsWith("-"));
+                    printed -> printed.size() == 3 && printed.get(2).endsWith("resigned"));
             assertThat(lines.get(0)).startsWith("TOKEN");
             assertThat(lines.get(1))
                     .startsWith(Long.toString(leads.term().token()))
