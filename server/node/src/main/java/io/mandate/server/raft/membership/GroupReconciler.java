@@ -79,7 +79,7 @@ public final class GroupReconciler {
         lostDisks.refresh();
         boolean active = false;
         for (RaftGroup group : groups) {
-            if (groupZero.replica().leads()) {
+            if (groupZero.replica().leads() || leadsWithoutDecider(group)) {
                 active |= inform(group, groupZero.replica().members());
             }
             if (group.replica().leads()) {
@@ -93,6 +93,17 @@ public final class GroupReconciler {
                 tick();
             });
         }
+    }
+
+    /**
+     * Whether this node leads a group that the leader of group 0 is no member of yet. That one cannot know whom to
+     * tell, so this node takes the members from its own replica of group 0.
+     */
+    private boolean leadsWithoutDecider(RaftGroup group) {
+        long decider = groupZero.replica().status().leaderId();
+        return group.replica().leads()
+                && decider != NO_LEADER
+                && !group.core().configuration().isMember(decider);
     }
 
     /** Tells the leader of another group which members were decided; returns whether that is necessary. */
