@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("integration")
 @Timeout(60)
 class EmbeddedElectionTest {
-    private static final Duration TTL = Duration.ofMillis(800);
+    /** No test here waits for an expiry, and a busy machine must not cause one. */
+    private static final Duration TTL = Duration.ofMillis(10_500);
 
     @AutoClose
     private static final EmbeddedNode NODE = new EmbeddedNode();
