@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class StoreGroupsTest {
     private static final int GROUPS = 3;
-    private static final Duration TTL = Duration.ofMillis(800);
+    private static final Duration TTL = Duration.ofMillis(10_500);
 
     @AutoClose
     private static final EmbeddedNode NODE = new EmbeddedNode(GROUPS);
