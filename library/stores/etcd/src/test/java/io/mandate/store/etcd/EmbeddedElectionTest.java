@@ -132,10 +132,16 @@ class EmbeddedElectionTest {
         }
     }
 
+    /** The leader notices the other at its next poll, which comes after five times its TTL. */
     @Test
     @Tag("servers")
+    @Timeout(120)
     void aPreferredCandidateTakesOverWhenTheWorkOfTheOtherHasFinished() throws Exception {
-        try (Election usual = candidate(here, "usual");
+        try (Election usual = Election.on(here)
+                        .name(name)
+                        .ttl(Duration.ofSeconds(3))
+                        .candidate("usual")
+                        .join();
                 Election preferred = Election.on(there)
                         .name(name)
                         .ttl(TTL)
@@ -155,7 +161,7 @@ class EmbeddedElectionTest {
                 }
                 assertThat(leader.orElseThrow().candidate()).isEqualTo("usual");
                 assertThat(observation).isNotNull();
-                Leadership taken = soon(preferred.lead());
+                Leadership taken = preferred.lead().get(60, TimeUnit.SECONDS);
                 assertThat(asked.getCount()).isZero();
                 while (!leader.map(Leader::candidate).equals(Optional.of("preferred"))) {
                     leader = seen.poll(20, TimeUnit.SECONDS);
