@@ -28,6 +28,10 @@ final class Candidate implements Role {
         return dueNanos;
     }
 
+    Purpose purpose() {
+        return purpose;
+    }
+
     boolean isPreVote() {
         return purpose == Purpose.PRE_VOTE;
     }

@@ -10,14 +10,12 @@ import io.mandate.raft.Message.VoteRequest.Purpose;
 import io.mandate.raft.Ready.LogRead;
 import io.mandate.raft.Ready.ReadsReady;
 import io.mandate.raft.Ready.SnapshotRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One member's part in a Raft group. The caller passes in what happens (messages, proposals, time), and then does what
@@ -58,6 +56,7 @@ public final class RaftCore {
     private final long self;
     private final RandomGenerator random;
     private final RaftLog log;
+    private final Outbox outbox;
     private final Reads reads;
     private final Promises promises;
     private final Receiver receiver;
@@ -68,26 +67,15 @@ public final class RaftCore {
     /** Until then it stands for election after a short time, as there is known to be no leader. */
     private long hastyUntilNanos;
 
+    /** When this member has last learned of a new term. */
+    private long termBeganNanos;
+
     private boolean wantsCommits;
     private boolean refrains;
     private Set<Long> lostDisks = Set.of();
 
     /** That of this process' {@link RecoveryRequest}s, while the ballot says that it is recovering. */
     private long recoveryNonce;
-
-    private long number;
-    /** The number of the last {@link Ready} that has a new ballot. */
-    private long ballotNumber;
-
-    private long persistedNumber;
-    private boolean ballotChanged;
-    private long handedCommittedIndex;
-    private List<Message> messages = new ArrayList<>();
-    private List<Message> durableMessages = new ArrayList<>();
-    private List<LogRead> logReads = new ArrayList<>();
-    private List<SnapshotRequest> snapshotRequests = new ArrayList<>();
-    private @Nullable Snapshot restored;
-    private @Nullable ReadsReady readsReady;
 
     /**
      * Creates a member from what is on its disk.
@@ -112,7 +100,9 @@ public final class RaftCore {
         this.random = random;
         this.nowNanos = nowNanos;
         this.hastyUntilNanos = nowNanos;
+        this.termBeganNanos = nowNanos;
         this.log = new RaftLog(snapshot, entries, options.memoryBytesMax());
+        this.outbox = new Outbox(log);
         this.ballot = ballot.isSettledBy(log.last()) ? ballot.withDoubt(Position.ZERO) : ballot;
         this.reads = new Reads(random.nextLong(Long.MAX_VALUE / 2), options.heartbeatNanos());
         this.promises = new Promises(this, log, self);
@@ -121,7 +111,6 @@ public final class RaftCore {
             promises.note(ballot.vote(), ballot.term(), Position.ZERO);
         }
         this.recoveryNonce = ballot.isRecovering() ? random.nextLong() : 0;
-        this.handedCommittedIndex = log.committedIndex();
         this.role = new Follower(Ballot.NOBODY, electionDelayNanos(), nowNanos);
         standSoon(Ballot.NOBODY);
     }
@@ -235,11 +224,17 @@ public final class RaftCore {
         wantsCommits = atOnce;
     }
 
-    /** There is a new connection to a member. */
+    /** There is a new connection to a member. Without a leader that hastens an election, unless one is under way. */
     public void connected(long member) {
         if (role instanceof Leader leader) {
             leader.connected(member);
-        } else if (role.leader() == Ballot.NOBODY && nowNanos - hastyUntilNanos >= 0) {
+        } else if (role instanceof Candidate candidate && !candidate.isPreVote()) {
+            if (log.configuration().isVoter(member)) {
+                askForVote(member, candidate.purpose());
+            }
+        } else if (role.leader() == Ballot.NOBODY
+                && nowNanos - hastyUntilNanos >= 0
+                && nowNanos - termBeganNanos >= NEXT_CANDIDATE_NANOS) {
             standSoon(Ballot.NOBODY);
         }
     }
@@ -272,10 +267,7 @@ public final class RaftCore {
 
     /** What {@link Ready} of this number and all before said is on the disk. */
     public void persisted(long persisted) {
-        check(persisted <= number, "Ready %d is persisted, but the last one was %d", persisted, number);
-        check(persisted >= persistedNumber, "Ready %d is persisted after Ready %d", persisted, persistedNumber);
-        persistedNumber = persisted;
-        log.persisted(persisted);
+        outbox.persisted(persisted);
         if (ballot.hasDoubt() && ballot.isSettledBy(log.positionIfKept(log.durableIndex()))) {
             setDoubt(Position.ZERO);
         }
@@ -311,16 +303,7 @@ public final class RaftCore {
             timeOut();
         }
         sendDue();
-        boolean changed = restored != null
-                || ballotChanged
-                || readsReady != null
-                || log.hasUnhandedEntries()
-                || log.committedIndex() != handedCommittedIndex
-                || !messages.isEmpty()
-                || !durableMessages.isEmpty()
-                || !logReads.isEmpty()
-                || !snapshotRequests.isEmpty();
-        return changed ? Optional.of(nextReady()) : Optional.empty();
+        return outbox.take();
     }
 
     /** Runs after the messages of the turn, so a member that was paused hears them first. */
@@ -354,42 +337,6 @@ public final class RaftCore {
         } else if (role.leader() != Ballot.NOBODY && reads.isDue(nowNanos)) {
             send(new ReadRequest(self, role.leader(), ballot.term(), reads.send(nowNanos)));
         }
-    }
-
-    private Ready nextReady() {
-        check(
-                log.committedIndex() >= handedCommittedIndex,
-                "the committed index falls from %d to %d",
-                handedCommittedIndex,
-                log.committedIndex());
-        number++;
-        Snapshot snapshot = restored;
-        if (snapshot != null) {
-            log.handSnapshot(number);
-        }
-        if (ballotChanged) {
-            ballotNumber = number;
-        }
-        Ready ready = new Ready(
-                number,
-                messages,
-                Optional.ofNullable(snapshot),
-                ballotChanged ? Optional.of(ballot) : Optional.empty(),
-                log.handEntries(number),
-                durableMessages,
-                log.committedIndex(),
-                Optional.ofNullable(readsReady),
-                logReads,
-                snapshotRequests);
-        handedCommittedIndex = log.committedIndex();
-        ballotChanged = false;
-        restored = null;
-        readsReady = null;
-        messages = new ArrayList<>();
-        durableMessages = new ArrayList<>();
-        logReads = new ArrayList<>();
-        snapshotRequests = new ArrayList<>();
-        return ready;
     }
 
     /**
@@ -480,13 +427,13 @@ public final class RaftCore {
 
     /** Sends a message when all that this member has been given so far is durable. */
     void sendWhenDurable(Message message) {
-        durableMessages.add(message);
+        outbox.sendWhenDurable(message);
     }
 
     /** A snapshot replaces the whole log. */
     void restore(Snapshot snapshot) {
         log.restore(snapshot);
-        restored = snapshot;
+        outbox.restore(snapshot);
     }
 
     /** Sends a message as soon as this member's term and vote are durable: at once, unless they have just changed. */
@@ -496,11 +443,7 @@ public final class RaftCore {
                 "a message of term %d is sent in term %d",
                 message.term(),
                 ballot.term());
-        (isBallotDurable() ? messages : durableMessages).add(message);
-    }
-
-    private boolean isBallotDurable() {
-        return !ballotChanged && persistedNumber >= ballotNumber;
+        outbox.send(message);
     }
 
     void answerReads(long ticket, long index, long leaderTerm) {
@@ -510,16 +453,16 @@ public final class RaftCore {
                 leaderTerm,
                 ballot.term());
         if (reads.answer(ticket)) {
-            readsReady = new ReadsReady(ticket, index, leaderTerm);
+            outbox.answer(new ReadsReady(ticket, index, leaderTerm));
         }
     }
 
     void needSnapshot(long member) {
-        snapshotRequests.add(new SnapshotRequest(member, ballot.term()));
+        outbox.need(new SnapshotRequest(member, ballot.term()));
     }
 
     void needEntries(LogRead read) {
-        logReads.add(read);
+        outbox.need(read);
     }
 
     // Transitions.
@@ -531,16 +474,16 @@ public final class RaftCore {
                 "the vote in term %d is given a second time",
                 ballot.term());
         if (next.term() > ballot.term()) {
-            // What they acknowledge may be replaced before it is written.
-            durableMessages.clear();
+            termBeganNanos = nowNanos;
+            outbox.termEnded();
         }
         ballot = next;
-        ballotChanged = true;
+        outbox.store(ballot);
     }
 
     void setDoubt(Position doubt) {
         ballot = ballot.withDoubt(doubt);
-        ballotChanged = true;
+        outbox.store(ballot);
     }
 
     Follower follow(long term, long leader) {
@@ -570,8 +513,7 @@ public final class RaftCore {
         role = candidate;
         for (long voter : log.configuration().voters()) {
             if (voter != self) {
-                promises.tell(voter);
-                send(new VoteRequest(self, voter, ballot.term(), log.last(), purpose));
+                askForVote(voter, purpose);
             }
         }
         if (ballot.vouchesFor(log.last())) {
@@ -580,6 +522,11 @@ public final class RaftCore {
             candidate.abstained(self);
         }
         count(candidate);
+    }
+
+    private void askForVote(long voter, Purpose purpose) {
+        promises.tell(voter);
+        send(new VoteRequest(self, voter, ballot.term(), log.last(), purpose));
     }
 
     void count(Candidate candidate) {

@@ -9,6 +9,8 @@ import io.mandate.raft.Message.AppendResponse;
 import io.mandate.raft.Message.RecoveryRequest;
 import io.mandate.raft.Message.RecoveryResponse;
 import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.VoteRequest;
+import io.mandate.raft.Message.VoteRequest.Purpose;
 import io.mandate.raft.Message.VoteResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +102,42 @@ class RaftCoreTest {
         follower.refrainFromCampaigns(false);
         follower.advanceTo(follower.dueNanos());
         assertThat(turn(follower).get(0).messages()).hasSize(2).hasOnlyElementsOfType(Message.VoteRequest.class);
+    }
+
+    /** Member 3, long after its start, which the leader of term 1 has asked to take over. */
+    private static RaftCore successor() {
+        RaftCore successor = member(3, 1);
+        successor.receive(heartbeat(1, 3, 1, 0));
+        successor.advanceTo(SECOND / 2);
+        successor.receive(new Message.CandidacyRequest(1, 3, 1));
+        turn(successor);
+        return successor;
+    }
+
+    @Test
+    void aCandidateAsksANewlyConnectedVoterAndStaysACandidate() {
+        RaftCore successor = successor();
+        successor.connected(2);
+        assertThat(sent(successor))
+                .filteredOn(message -> !(message instanceof Reminder))
+                .containsExactly(new VoteRequest(3, 2, 2, Position.ZERO, Purpose.TRANSFER));
+        successor.receive(new VoteResponse(2, 3, 2, false, true));
+        assertThat(successor.leader()).isEqualTo(3);
+    }
+
+    @Test
+    void aNewConnectionHastensAnElectionUnlessOneHasJustBegun() {
+        RaftCore voter = member(1, 1);
+        voter.receive(heartbeat(2, 1, 1, 0));
+        voter.advanceTo(SECOND / 2);
+        voter.receive(new VoteRequest(3, 1, 2, Position.ZERO, Purpose.TRANSFER));
+        long dueNanos = voter.dueNanos();
+        voter.connected(2);
+        assertThat(voter.dueNanos()).isEqualTo(dueNanos);
+
+        voter.advanceTo(SECOND);
+        voter.connected(2);
+        assertThat(voter.dueNanos()).isLessThan(dueNanos);
     }
 
     @Test

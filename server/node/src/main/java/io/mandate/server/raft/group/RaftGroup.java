@@ -178,12 +178,14 @@ public final class RaftGroup {
     }
 
     /** There is a new connection to a member. */
-    public void connected(long member) {
+    public void connected(long member, long nowNanos) {
+        core.get().advanceTo(nowNanos);
         core.get().connected(member);
     }
 
     /** A member's process has died. */
-    public void died(long member) {
+    public void died(long member, long nowNanos) {
+        core.get().advanceTo(nowNanos);
         core.get().died(member);
     }
 

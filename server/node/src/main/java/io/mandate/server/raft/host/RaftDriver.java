@@ -232,12 +232,12 @@ public final class RaftDriver {
 
     /** There is a new connection to a member. */
     public void connected(long member) {
-        groups.forEach(group -> group.connected(member));
+        groups.forEach(group -> group.connected(member, loop.nanoTime()));
     }
 
     /** A member's process has died. */
     public void died(long member) {
-        groups.forEach(group -> group.died(member));
+        groups.forEach(group -> group.died(member, loop.nanoTime()));
     }
 
     /** Another member has sent a frame of messages. */
