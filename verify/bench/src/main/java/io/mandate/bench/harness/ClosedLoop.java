@@ -27,6 +27,7 @@ public final class ClosedLoop {
     private final List<? extends LoadClient> clients;
     private final AtomicLong budget;
     private final CountDownLatch running;
+    private final CountDownLatch unanswered;
     private final AtomicReference<String> firstFailure = new AtomicReference<>();
     private final LongAdder failures = new LongAdder();
     private volatile Histogram latencies = newHistogram();
@@ -41,9 +42,13 @@ public final class ClosedLoop {
         this.clients = List.copyOf(clients);
         this.budget = new AtomicLong(operationsMax);
         this.running = new CountDownLatch(clients.size());
+        this.unanswered = new CountDownLatch(clients.size());
     }
 
-    /** Warms up, measures one window, stops. */
+    /**
+     * Warms up, measures one window, stops. The warm-up begins when the first operations have ended: on a cold JVM they
+     * can take longer than a short window.
+     */
     public static LoopResult run(List<? extends LoadClient> clients, Settings settings, CpuMeter cpu)
             throws InterruptedException {
         return run(clients, settings.warmupMillis(), settings.windowMillis(), cpu);
@@ -53,6 +58,9 @@ public final class ClosedLoop {
             throws InterruptedException {
         ClosedLoop loop = new ClosedLoop(clients);
         loop.start();
+        if (!loop.unanswered.await(DRAIN_SECONDS_MAX, TimeUnit.SECONDS)) {
+            loop.fail("the first operations are unanswered after " + DRAIN_SECONDS_MAX + " s");
+        }
         TimeUnit.MILLISECONDS.sleep(warmupMillis);
         LoopResult measured = loop.measure(windowMillis, cpu);
         Optional<String> failure = loop.stop();
@@ -90,6 +98,11 @@ public final class ClosedLoop {
         return failure();
     }
 
+    private void fail(String reason) {
+        failures.increment();
+        firstFailure.compareAndSet(null, reason);
+    }
+
     private Optional<String> failure() {
         String first = firstFailure.get();
         return first == null ? Optional.empty() : Optional.of(failures.sum() + " failures, first: " + first);
@@ -120,13 +133,14 @@ public final class ClosedLoop {
         @Override
         public void succeeded() {
             latencies.recordValue(Math.min(System.nanoTime() - sentNanos, LATENCY_NANOS_MAX));
+            unanswered.countDown();
             next();
         }
 
         @Override
         public void failed(String reason) {
-            failures.increment();
-            firstFailure.compareAndSet(null, reason);
+            fail(reason);
+            unanswered.countDown();
             running.countDown();
         }
     }
