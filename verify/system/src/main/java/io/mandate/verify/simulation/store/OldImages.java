@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A follower comes back from an older image of its disk. Such a disk is whole, so the only proof is what the follower
  * has acknowledged to a leader since. Other faults therefore wait until the node has been reminded of that, and then
- * the leader is often lost at once. If a term ends before, or the node is asked for its vote, nobody can know: the seed
- * has left the fault model.
+ * the leader is often lost at once. If a term ends before, or the node takes part in an election, nobody can know: the
+ * seed has left the fault model.
  */
 final class OldImages {
     private static final long WATCH_NANOS = 2 * MILLIS;
@@ -32,10 +32,12 @@ final class OldImages {
                     && reminder.acknowledged().index() > lastIndexes.get(group);
         }
 
-        boolean isAskedToVoteBy(Message message) {
-            return message instanceof Message.VoteRequest request
-                    && request.to() == machine.id()
+        /** Whether the node is asked for its vote, or gets one: perhaps in a term that it has won before. */
+        boolean isDrawnIntoElectionBy(Message message) {
+            boolean asked = message instanceof Message.VoteRequest request
                     && request.purpose() != Message.VoteRequest.Purpose.PRE_VOTE;
+            boolean chosen = message instanceof Message.VoteResponse vote && vote.granted() && !vote.preVote();
+            return message.to() == machine.id() && (asked || chosen);
         }
     }
 
@@ -86,7 +88,7 @@ final class OldImages {
                 unrefuted = null;
                 environment.tell(to.machine(), "has been reminded of what it had");
                 environment.timeline.in(0, () -> perhapsLose(from));
-            } else if (current != null && unrefuted != null && current.isAskedToVoteBy(message)) {
+            } else if (current != null && unrefuted != null && current.isDrawnIntoElectionBy(message)) {
                 environment.timeline.in(0, this::leaveFaultModel);
             }
         }
