@@ -66,6 +66,14 @@ final class NodeFlags {
     String initialClusterState;
 
     @Option(
+            names = "--initial-cluster-wait",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How long a new cluster waits for all nodes of --initial-cluster, before a majority of them"
+                    + " begins it (1m).")
+    Duration initialClusterWait = DEFAULTS.initialClusterWait();
+
+    @Option(
             names = "--groups",
             paramLabel = "N",
             description = "Number of Raft groups, each a keyspace with its own leader, 1 to 64; the same on every node,"
@@ -171,6 +179,7 @@ final class NodeFlags {
                     .listenPeerUrl(listenPeerUrl)
                     .initialCluster(cluster.peerUrls())
                     .joinExisting(oneOf("--initial-cluster-state", initialClusterState, "new", "existing") == 1)
+                    .initialClusterWait(initialClusterWait)
                     .clusterToken(cluster.token())
                     .raft(raft())
                     .api(new EtcdApiOptions(quotaBytes(), (int)

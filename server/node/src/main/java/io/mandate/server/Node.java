@@ -122,7 +122,7 @@ public final class Node implements AutoCloseable {
         Comparisons comparisons = parts.add(new Comparisons(host.replicas(), host::abandonData));
         comparisons.failure().thenAccept(failure::complete);
         ready.thenRun(comparisons::start);
-        host.start();
+        host.start(options.initialClusterWait());
         ClientPort.Content content = new ClientPort.Content(
                 api.services(),
                 host.replicas(),

@@ -8,6 +8,7 @@ import io.mandate.server.tls.TlsOptions;
 import io.mandate.server.watch.WatchLimits;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param corsOrigins those whose pages may call the JSON gateway, or "*" for all
  * @param backups null if the node saves none by itself
  * @param forceNewCluster whether the node becomes the only member of a new cluster, with the data that it has
+ * @param initialClusterWait how long a new cluster waits for all nodes of {@code initialCluster}, before a majority of
+ *     them begins it
  */
 public record NodeOptions(
         String name,
@@ -50,8 +53,14 @@ public record NodeOptions(
         AuthOptions auth,
         Set<String> corsOrigins,
         @Nullable BackupSchedule backups,
-        boolean forceNewCluster)
+        boolean forceNewCluster,
+        Duration initialClusterWait)
         implements NodeOptionsForwards {
+    /** Machines that are switched on together start their nodes within this time. */
+    private static final Duration INITIAL_CLUSTER_WAIT = Duration.ofMinutes(1);
+
+    private static final Duration INITIAL_CLUSTER_WAIT_MAX = Duration.ofDays(365);
+
     public NodeOptions {
         corsOrigins = Set.copyOf(corsOrigins);
         listenClientUrls = List.copyOf(listenClientUrls);
@@ -66,6 +75,10 @@ public record NodeOptions(
         if (api.quotaBytes() < raft.groups()) {
             throw new IllegalArgumentException("quota (bytes) " + api.quotaBytes() + " is below " + raft.groups());
         }
+        if (initialClusterWait.isNegative() || initialClusterWait.compareTo(INITIAL_CLUSTER_WAIT_MAX) > 0) {
+            throw new IllegalArgumentException("--initial-cluster-wait of " + initialClusterWait.toSeconds()
+                    + " s is not between 0 and 365 days: say how long a new cluster shall wait for all its nodes");
+        }
         if (listenClientUrls.isEmpty()) {
             throw new IllegalArgumentException("no listen client URL: clients could not reach the node");
         }
@@ -79,6 +92,48 @@ public record NodeOptions(
             throw new IllegalArgumentException(
                     "--peer-cert-file needs --peer-trusted-ca-file: members check each other");
         }
+    }
+
+    /** Options with the default of {@code initialClusterWait}. */
+    public NodeOptions(
+            String name,
+            Path dataDirectory,
+            List<URI> listenClientUrls,
+            List<URI> advertiseClientUrls,
+            URI listenPeerUrl,
+            Map<String, URI> initialCluster,
+            boolean joinExisting,
+            String clusterToken,
+            RaftSettings raft,
+            EtcdApiOptions api,
+            WatchLimits watches,
+            AutoCompaction autoCompaction,
+            @Nullable TlsOptions clientTls,
+            @Nullable TlsOptions peerTls,
+            AuthOptions auth,
+            Set<String> corsOrigins,
+            @Nullable BackupSchedule backups,
+            boolean forceNewCluster) {
+        this(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                listenPeerUrl,
+                initialCluster,
+                joinExisting,
+                clusterToken,
+                raft,
+                api,
+                watches,
+                autoCompaction,
+                clientTls,
+                peerTls,
+                auth,
+                corsOrigins,
+                backups,
+                forceNewCluster,
+                INITIAL_CLUSTER_WAIT);
     }
 
     InitialCluster cluster() {
@@ -146,6 +201,7 @@ public record NodeOptions(
         private Set<String> corsOrigins = Set.of("*");
         private @Nullable BackupSchedule backups;
         private boolean forceNewCluster;
+        private Duration initialClusterWait = INITIAL_CLUSTER_WAIT;
 
         private Builder(String name, Path dataDirectory) {
             this.name = name;
@@ -176,6 +232,11 @@ public record NodeOptions(
         /** The peer URLs of the nodes by name; by default this node only, at its listen peer URL. */
         public Builder initialCluster(Map<String, URI> initialCluster) {
             this.initialCluster = initialCluster;
+            return this;
+        }
+
+        public Builder initialClusterWait(Duration initialClusterWait) {
+            this.initialClusterWait = initialClusterWait;
             return this;
         }
 
@@ -263,7 +324,8 @@ public record NodeOptions(
                     auth,
                     corsOrigins,
                     backups,
-                    forceNewCluster);
+                    forceNewCluster,
+                    initialClusterWait);
         }
     }
 }

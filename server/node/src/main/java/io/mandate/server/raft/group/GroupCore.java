@@ -42,6 +42,7 @@ public final class GroupCore {
     private boolean inDoubt;
 
     private boolean withdrawn;
+    private boolean awaitsFounders;
 
     GroupCore(GroupContext context) {
         this.group = context.group();
@@ -153,9 +154,19 @@ public final class GroupCore {
         withdrawn = false;
     }
 
+    /** Whether this member does not campaign while its log is empty. It still votes. */
+    public void awaitFounders(boolean awaits) {
+        awaitsFounders = awaits;
+    }
+
+    /** Whether this member has never had an entry or a snapshot. */
+    public boolean isLogEmpty() {
+        return get().last().index() == 0;
+    }
+
     /** A member that loads a snapshot does not campaign, because it could serve nobody. Is called in each turn. */
     void refrainWhileLoading(boolean loading) {
-        get().refrainFromCampaigns(withdrawn || loading);
+        get().refrainFromCampaigns(withdrawn || loading || (awaitsFounders && isLogEmpty()));
     }
 
     /** An entry that all members are known to have acknowledged, or {@link Position#ZERO}. */

@@ -28,6 +28,7 @@ import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import io.netty.buffer.ByteBuf;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -79,6 +80,7 @@ public final class RaftDriver {
     private final PeerFrames frames;
     private final LogWrites writes;
     private final StallDetector detector;
+    private final FounderWait founders;
 
     /** Null before the start and after the end. */
     private @Nullable SegmentLog log;
@@ -122,6 +124,7 @@ public final class RaftDriver {
                 TimeUnit.MILLISECONDS.toNanos(2 * options.settings().electionTimeoutMillis());
         this.writes = new LogWrites(tasks, logWriter, sampleNanosMax, steps -> written(outgoing, steps), this::resume);
         this.detector = new StallDetector(options, network, tasks, groups, writes);
+        this.founders = new FounderWait(options, tasks, groups);
     }
 
     /**
@@ -202,21 +205,30 @@ public final class RaftDriver {
         return changes.removal();
     }
 
+    /** As {@link #start(SegmentLog, Configuration, Duration)}, without waiting for founders. */
+    public void start(SegmentLog opened, Configuration initial) {
+        start(opened, initial, Duration.ZERO);
+    }
+
     /**
      * Restores all groups from the disk, and begins to take turns. The caller passes on what happens in the network
      * from then on.
      *
      * @param initial the members with which the groups began, or none if this member must be added to them
+     * @param founderWait how long a new cluster waits for those of them that do not run
      * @throws IdentityException if a newer release has written the log
      * @throws DamagedLogException if a snapshot before the log is missing or damaged
      */
-    public void start(SegmentLog opened, Configuration initial) {
+    public void start(SegmentLog opened, Configuration initial, Duration founderWait) {
         groups.forEach(group -> group.start(opened, initial, random));
         detector.handleCalls();
         changes.handleCalls();
         reconciler.handleCalls();
         scrub.start(opened);
         tasks.execute(() -> {
+            if (!initial.voters().isEmpty()) {
+                founders.begin(founderWait);
+            }
             log = opened;
             reconciler.tick();
         });
@@ -232,6 +244,7 @@ public final class RaftDriver {
 
     /** There is a new connection to a member. */
     public void connected(long member) {
+        founders.connected(member);
         groups.forEach(group -> group.connected(member, loop.nanoTime()));
     }
 

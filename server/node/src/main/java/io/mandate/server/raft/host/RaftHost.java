@@ -35,6 +35,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -264,20 +265,26 @@ public final class RaftHost implements AutoCloseable {
         return transport.meters();
     }
 
+    /** As {@link #start(Duration)}, without waiting for founders. */
+    public void start() {
+        start(Duration.ZERO);
+    }
+
     /**
      * Joins the cluster with all groups, once. If this throws, the host has stopped.
      *
+     * @param founderWait how long a new cluster goes without leaders while one of its founders does not run
      * @throws IdentityException if the other members know this one with another disk, or have another number of groups
      * @throws UncheckedIOException if an address or the disk cannot be used
      */
-    public synchronized void start() {
+    public synchronized void start(Duration founderWait) {
         if (started || stopped) {
             throw new IllegalStateException(
                     "a host can be started once: open another one on " + options.dataDirectory());
         }
         started = true;
         try {
-            join();
+            join(founderWait);
         } catch (RuntimeException | Error failed) {
             stop();
             throw failed;
@@ -285,13 +292,13 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /** Starts on a disk with faults, and with segments of another size. */
-    synchronized void start(UnaryOperator<LogDisk> faults, int bytesOfSegments) {
+    synchronized void start(UnaryOperator<LogDisk> faults, int bytesOfSegments, Duration founderWait) {
         aroundDisk = faults;
         segmentBytes = bytesOfSegments;
-        start();
+        start(founderWait);
     }
 
-    private void join() {
+    private void join(Duration founderWait) {
         try {
             transport.listen(options.listenAddress());
         } catch (IOException failed) {
@@ -313,7 +320,7 @@ public final class RaftHost implements AutoCloseable {
         identity.initialize();
         Configuration initial = identity.isBootstrapped() ? Members.initialConfiguration(options) : Configuration.EMPTY;
         driver.scrub().include(identity.files());
-        driver.start(opened, initial);
+        driver.start(opened, initial, founderWait);
         watchdog.start();
         founders.start(replicas(), transport);
         survivors.start();

@@ -26,6 +26,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ final class TestCluster implements AutoCloseable {
     private final long snapshotCommands;
     private final long electionTimeoutMillis;
     private int segmentBytes = SegmentLogOptions.SEGMENT_BYTES;
+    private Duration founderWait = Duration.ZERO;
 
     TestCluster(Path directory, int size, long snapshotCommands) {
         // Longer than the default: load on the machine must not change leaders in tests that are not about that.
@@ -76,6 +78,12 @@ final class TestCluster implements AutoCloseable {
     /** Gives the members that start from now on files of this size for their logs. */
     TestCluster withSegmentBytes(int bytes) {
         segmentBytes = bytes;
+        return this;
+    }
+
+    /** Makes the members that start from now on wait for each other, if their logs are empty. */
+    TestCluster withFounderWait(Duration limit) {
+        founderWait = limit;
         return this;
     }
 
@@ -149,7 +157,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     private RaftHost start(long id, RaftHost host) {
-        host.start(disk(id)::around, segmentBytes);
+        host.start(disk(id)::around, segmentBytes, founderWait);
         running.put(id, host);
         return host;
     }

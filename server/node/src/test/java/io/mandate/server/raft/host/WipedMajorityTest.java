@@ -6,6 +6,7 @@ import static io.mandate.server.raft.host.TestCluster.readWhileLeadersMove;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.server.LoggedLines;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.identity.DurableProperties;
@@ -16,6 +17,7 @@ import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TestTransports;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +93,46 @@ class WipedMajorityTest {
             assertThat(survivor.failure()).isNotDone();
             List.of(1L, 2L, SURVIVOR).forEach(cluster::stop);
             assertStartsAreRefused(cluster);
+        }
+    }
+
+    @Test
+    @Tag("servers")
+    void noSecondStoreBeginsWhileTheSurvivorIsWaitedFor() {
+        try (TestCluster cluster = cluster().withFounderWait(Duration.ofHours(1));
+                LoggedLines logged = LoggedLines.of(FounderWait.class)) {
+            List.of(1L, 2L, SURVIVOR).forEach(cluster::stop);
+            WIPED.forEach(cluster::wipe);
+            WIPED.forEach(id -> cluster.start(id, false));
+            ReplicaOptions survivor = cluster.options(SURVIVOR, false);
+            assertThat(logged.await("WARN waiting-for-founders", WIPED.size()))
+                    .allMatch(line -> line.contains("missing=[" + survivor.peerUrl(survivor.ownAddress()) + "]"));
+
+            cluster.start(SURVIVOR, false);
+            for (long id : WIPED) {
+                assertThat(get(cluster.host(id).failure())).contains("--force-new-cluster");
+                assertThat(cluster.get(id, 0).status().term()).isZero();
+            }
+        }
+    }
+
+    @Test
+    void foundersWaitOnlyUntilTheyHaveMetAndNotAtALaterStart() {
+        try (TestCluster cluster = new TestCluster(directory, 3, 1_000_000)) {
+            cluster.withFounderWait(Duration.ofHours(1)).startAll().put(0, "k", "v");
+            List.of(1L, 2L, 3L).forEach(cluster::stop);
+            List.of(1L, 2L).forEach(id -> cluster.start(id, false));
+            assertThat(readWhileLeadersMove(cluster.leader(0), "k")).isEqualTo("v");
+        }
+    }
+
+    @Test
+    void aMajorityBeginsAloneWhenItsWaitIsOver() {
+        try (TestCluster cluster = new TestCluster(directory, 3, 1_000_000).withFounderWait(Duration.ofMillis(200));
+                LoggedLines logged = LoggedLines.of(FounderWait.class)) {
+            List.of(1L, 2L).forEach(id -> cluster.start(id, false));
+            cluster.put(0, "k", "v");
+            assertThat(logged.all()).anyMatch(line -> line.startsWith("WARN beginning-without-founders"));
         }
     }
 

@@ -1,0 +1,84 @@
+package io.mandate.server.raft.host;
+
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.group.RaftGroup;
+import io.mandate.server.raft.loop.LoopTasks;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a new cluster from electing its first leaders until every founder has accepted this node's disk, for a limited
+ * time. A majority with emptied disks looks like a new cluster, and only the founder that is missing can tell them
+ * apart. Runs on the node's loop.
+ */
+final class FounderWait {
+    private static final Logger LOG = LoggerFactory.getLogger(FounderWait.class);
+
+    /** Founders that are started together have met by then, and nothing needs to be said. */
+    private static final long NOTICE_NANOS = 5_000_000_000L;
+
+    private final ReplicaOptions options;
+    private final LoopTasks tasks;
+    private final List<RaftGroup> groups;
+
+    /** The peer URLs of the founders that are waited for, by member id. */
+    private final Map<Long, String> missing = new TreeMap<>();
+
+    FounderWait(ReplicaOptions options, LoopTasks tasks, List<RaftGroup> groups) {
+        this.options = options;
+        this.tasks = tasks;
+        this.groups = groups;
+    }
+
+    /** Has no effect on a node that has a log. */
+    void begin(Duration limit) {
+        if (limit.isZero() || options.others().isEmpty() || !isNewCluster()) {
+            return;
+        }
+        options.others().forEach((member, address) -> missing.put(member, options.peerUrl(address)));
+        groups.forEach(group -> group.core().awaitFounders(true));
+        tasks.schedule(() -> tasks.execute(() -> notice(limit)), NOTICE_NANOS);
+        tasks.schedule(() -> tasks.execute(this::giveUp), limit.toNanos());
+    }
+
+    private boolean isNewCluster() {
+        return groups.stream().allMatch(group -> group.core().isLogEmpty());
+    }
+
+    /** A member has accepted this node's disk. */
+    void connected(long member) {
+        if (missing.remove(member) != null && missing.isEmpty()) {
+            end();
+        }
+    }
+
+    private void notice(Duration limit) {
+        if (!missing.isEmpty() && isNewCluster()) {
+            LOG.warn(
+                    "waiting-for-founders missing={} at-most-ms={} remedy=\"start them; if this cluster has run before,"
+                            + " stop this node, because it has lost its data; --initial-cluster-wait 0s begins"
+                            + " without them\"",
+                    missing.values(),
+                    limit.toMillis());
+        }
+    }
+
+    private void giveUp() {
+        if (!missing.isEmpty() && isNewCluster()) {
+            LOG.warn(
+                    "beginning-without-founders missing={} effect=\"a majority begins an empty store, which stops if"
+                            + " one of these returns with the data of an earlier one\"",
+                    missing.values());
+        }
+        missing.clear();
+        end();
+    }
+
+    private void end() {
+        groups.forEach(group -> group.core().awaitFounders(false));
+    }
+}
