@@ -103,7 +103,8 @@ public final class RaftCore {
         this.termBeganNanos = nowNanos;
         this.log = new RaftLog(snapshot, entries, options.memoryBytesMax());
         this.outbox = new Outbox(log);
-        this.ballot = ballot.isSettledBy(log.last()) ? ballot.withDoubt(Position.ZERO) : ballot;
+        this.ballot = ballot;
+        settleDoubt();
         this.reads = new Reads(random.nextLong(Long.MAX_VALUE / 2), options.heartbeatNanos());
         this.promises = new Promises(this, log, self);
         this.receiver = new Receiver(this, log, promises, self, options.electionTimeoutNanos());
@@ -268,11 +269,15 @@ public final class RaftCore {
     /** What {@link Ready} of this number and all before said is on the disk. */
     public void persisted(long persisted) {
         outbox.persisted(persisted);
-        if (ballot.hasDoubt() && ballot.isSettledBy(log.positionIfKept(log.durableIndex()))) {
-            setDoubt(Position.ZERO);
-        }
+        settleDoubt();
         if (role instanceof Leader leader) {
             leader.commit();
+        }
+    }
+
+    private void settleDoubt() {
+        if (ballot.hasDoubt() && ballot.isSettledBy(log.positionIfKept(log.durableIndex()))) {
+            setDoubt(Position.ZERO);
         }
     }
 

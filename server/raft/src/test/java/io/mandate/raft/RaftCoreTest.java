@@ -140,6 +140,21 @@ class RaftCoreTest {
         assertThat(voter.dueNanos()).isLessThan(dueNanos);
     }
 
+    /** A torn batch may have had all its entries, and lost only what followed them. */
+    @Test
+    void aDoubtThatTheLogRefutesAtTheStartIsRemovedFromTheDiskToo() {
+        Position last = new Position(5, 5);
+        RaftCore member = new RaftCore(
+                RaftOptions.of(SECOND, SECOND / 10, 0),
+                1,
+                new Ballot(5, 2, last),
+                new Snapshot(last, Configuration.ofVoters(1, 2, 3)),
+                List.of(),
+                new SplittableRandom(1),
+                0);
+        assertThat(turn(member)).map(Ready::ballot).containsExactly(Optional.of(new Ballot(5, 2)));
+    }
+
     @Test
     void aCallerThatPersistsOutOfOrderIsStopped() {
         RaftCore leader = leader();
