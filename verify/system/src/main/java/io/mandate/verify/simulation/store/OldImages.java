@@ -89,7 +89,8 @@ final class OldImages {
                 environment.tell(to.machine(), "has been reminded of what it had");
                 environment.timeline.in(0, () -> perhapsLose(from));
             } else if (current != null && unrefuted != null && current.isDrawnIntoElectionBy(message)) {
-                environment.timeline.in(0, this::leaveFaultModel);
+                unrefuted = null;
+                leaveFaultModel();
             }
         }
     }
@@ -102,9 +103,12 @@ final class OldImages {
         }
     }
 
+    /** The count marks the moment. The exception comes later, because a node would take it for its own. */
     private void leaveFaultModel() {
         environment.count(Fault.OLD_IMAGES_WITHOUT_PROOF);
-        throw new OutsideFaultModel();
+        environment.timeline.in(0, () -> {
+            throw new OutsideFaultModel();
+        });
     }
 
     /** Does nothing unless there is an image, and a healthy leader with proof. */
@@ -146,6 +150,7 @@ final class OldImages {
     private void awaitProof(Machine machine, Proof known, long termsBefore) {
         if (terms() > termsBefore || (unrefuted != null && !holds(known))) {
             leaveFaultModel();
+            return;
         }
         if (unrefuted != null && !machine.refusesToStart() && !machine.isRetired()) {
             environment.timeline.in(WATCH_NANOS, () -> awaitProof(machine, known, termsBefore));

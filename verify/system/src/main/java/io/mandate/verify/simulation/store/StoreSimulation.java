@@ -115,7 +115,10 @@ public final class StoreSimulation {
         } catch (OldImages.OutsideFaultModel unprovable) {
             latest().environment.tell("the seed", "ends: " + unprovable.getMessage());
         } catch (Violation found) {
-            violation = "at " + latest().environment.timeline.nowNanos() / MILLIS + " ms: " + found.getMessage();
+            Environment environment = latest().environment;
+            if (!environment.faults().containsKey(Fault.OLD_IMAGES_WITHOUT_PROOF)) {
+                violation = "at " + environment.timeline.nowNanos() / MILLIS + " ms: " + found.getMessage();
+            }
         }
         Result result = new Result(violation, 0, 0, 0, 0, Map.of());
         return clusters.stream().map(StoreSimulation::totals).reduce(result, Result::plus);
