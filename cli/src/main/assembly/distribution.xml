@@ -39,7 +39,7 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${maven.multiModuleProjectDirectory}/README.md</source>
+      <source>src/main/dist/README.md</source>
       <fileMode>0644</fileMode>
     </file>
   </files>
