@@ -94,7 +94,7 @@ public record NodeOptions(
         }
     }
 
-    /** Options with the default of {@code initialClusterWait}. */
+    /** Options with which a new cluster waits a minute for all its nodes. */
     public NodeOptions(
             String name,
             Path dataDirectory,
