@@ -37,8 +37,11 @@ final class Outbox {
 
     /** Sends a message as soon as this member's term and vote are durable: at once, unless they have just changed. */
     void send(Message message) {
-        boolean ballotIsDurable = ballot == null && persistedNumber >= ballotNumber;
-        (ballotIsDurable ? messages : durableMessages).add(message);
+        (isBallotDurable() ? messages : durableMessages).add(message);
+    }
+
+    private boolean isBallotDurable() {
+        return ballot == null && persistedNumber >= ballotNumber;
     }
 
     /** Sends a message when all that this member has been given so far is durable. */

@@ -13,7 +13,7 @@ import net.bytebuddy.asm.Advice;
  * core detects itself.
  */
 enum PlantedRaftMistake {
-    VOTE_TOLD_BEFORE_IT_IS_DURABLE(2_603, "RaftCore", "isBallotDurable", AlwaysTrue.class, "Election Safety|Assertion"),
+    VOTE_TOLD_BEFORE_IT_IS_DURABLE(2_603, "Outbox", "isBallotDurable", AlwaysTrue.class, "Election Safety|Assertion"),
     ACKNOWLEDGED_BEFORE_FORCED(128, "RaftLog", "durableIndex", LastIndex.class, "Leader Completeness"),
     VOTE_FOR_A_SHORTER_LOG(1, "Position", "isUpToDateWith", AlwaysTrue.class, "Leader Completeness"),
     TWO_VOTES_IN_A_TERM(141, "Ballot", "allows", AlwaysTrue.class, "Election Safety|Assertion"),
@@ -32,11 +32,11 @@ enum PlantedRaftMistake {
     TRANSFER_TO_ONE_THAT_LAGS(3, "Leader", "hasWholeLog", AlwaysTrue.class, "Leadership Transfer"),
 
     ROUND_OF_AN_EARLIER_TERM_CONFIRMED(50, "ReadRounds", "confirmedBy", RoundRepeated.class, "Proof of Leadership"),
-    VOTE_DESPITE_A_LOST_TAIL(19, "Ballot", "vouchesFor", AlwaysTrue.class, "Leader Completeness"),
-    DOUBT_ENDED_TOO_EARLY(14, "Ballot", "isSettledBy", AlwaysTrue.class, "Leader Completeness"),
-    ABSTENTIONS_ALWAYS_COUNTED(19, "Candidate", "isUnopposed", AlwaysTrue.class, "Leader Completeness"),
+    VOTE_DESPITE_A_LOST_TAIL(154, "Ballot", "vouchesFor", AlwaysTrue.class, "Leader Completeness"),
+    DOUBT_ENDED_TOO_EARLY(109, "Ballot", "isSettledBy", AlwaysTrue.class, "Leader Completeness"),
+    ABSTENTIONS_ALWAYS_COUNTED(154, "Candidate", "isUnopposed", AlwaysTrue.class, "Leader Completeness"),
     ABSTENTIONS_NEVER_COUNTED(134, "Candidate", "isUnopposed", AlwaysFalse.class, "Progress"),
-    OLDER_DISK_NOT_NOTICED(4, "Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
+    OLDER_DISK_NOT_NOTICED(199, "Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
     UNCOMMITTED_ENTRY_TAKEN_FOR_A_PROMISE(219, "Leader", "promisedIndex", Acknowledged.class, "No False Alarm"),
     COUNTED_WHILE_RECOVERING(4, "Receiver", "mayBeCounted", AlwaysTrue.class, "Repair|Leader Completeness"),
     RECOVERY_WITHOUT_ALL_VOTERS(224, "Recoveries", "haveAllFollowedIn", AlwaysTrue.class, "Forgotten Vote"),
