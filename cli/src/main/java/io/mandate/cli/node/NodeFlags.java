@@ -65,13 +65,14 @@ final class NodeFlags {
                             + " or that lost its disk (${DEFAULT-VALUE}).")
     String initialClusterState;
 
+    /** Machines that are switched on together start their nodes within a minute. */
     @Option(
             names = "--initial-cluster-wait",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             description = "How long a new cluster waits for all nodes of --initial-cluster, before a majority of them"
                     + " begins it (1m).")
-    Duration initialClusterWait = DEFAULTS.initialClusterWait();
+    Duration initialClusterWait = Duration.ofMinutes(1);
 
     @Option(
             names = "--groups",

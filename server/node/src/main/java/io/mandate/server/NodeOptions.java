@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param backups null if the node saves none by itself
  * @param forceNewCluster whether the node becomes the only member of a new cluster, with the data that it has
  * @param initialClusterWait how long a new cluster waits for all nodes of {@code initialCluster}, before a majority of
- *     them begins it
+ *     them begins it; by default not at all
  */
 public record NodeOptions(
         String name,
@@ -56,9 +56,6 @@ public record NodeOptions(
         boolean forceNewCluster,
         Duration initialClusterWait)
         implements NodeOptionsForwards {
-    /** Machines that are switched on together start their nodes within this time. */
-    private static final Duration INITIAL_CLUSTER_WAIT = Duration.ofMinutes(1);
-
     private static final Duration INITIAL_CLUSTER_WAIT_MAX = Duration.ofDays(365);
 
     public NodeOptions {
@@ -94,7 +91,7 @@ public record NodeOptions(
         }
     }
 
-    /** Options with which a new cluster waits a minute for all its nodes. */
+    /** Options with which a majority begins a new cluster at once. */
     public NodeOptions(
             String name,
             Path dataDirectory,
@@ -133,7 +130,7 @@ public record NodeOptions(
                 corsOrigins,
                 backups,
                 forceNewCluster,
-                INITIAL_CLUSTER_WAIT);
+                Duration.ZERO);
     }
 
     InitialCluster cluster() {
@@ -201,7 +198,7 @@ public record NodeOptions(
         private Set<String> corsOrigins = Set.of("*");
         private @Nullable BackupSchedule backups;
         private boolean forceNewCluster;
-        private Duration initialClusterWait = INITIAL_CLUSTER_WAIT;
+        private Duration initialClusterWait = Duration.ZERO;
 
         private Builder(String name, Path dataDirectory) {
             this.name = name;
