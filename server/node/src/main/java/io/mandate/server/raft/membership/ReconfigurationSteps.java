@@ -16,7 +16,8 @@ import java.util.function.LongPredicate;
  *   <li>A new member learns first. It counts for nothing until it has caught up, so a member that never starts, or
  *       whose address is wrong, harms nothing.
  *   <li>A member that has left is removed, unless fewer than a majority of the decided voters would then vote: what is
- *       acknowledged would be on too few disks.
+ *       acknowledged would be on too few disks. One that is not in sync goes first, and also if the majority is as
+ *       large without it. Otherwise one more fault, such as that of its successor, could stop the group for good.
  *   <li>A learner that shall vote does as soon as it is in sync.
  * </ol>
  *
@@ -39,10 +40,15 @@ final class ReconfigurationSteps {
             }
         }
         List<Long> voters = present.voters();
-        Optional<Long> leaving = voters.stream()
+        Optional<Long> absent = voters.stream()
+                .filter(voter -> !members.contains(voter) && voter != leader && !inSync.test(voter))
+                .findFirst();
+        Optional<Long> leaving = absent.or(() -> voters.stream()
                 .filter(voter -> !members.contains(voter))
-                .min(Comparator.comparing(voter -> voter == leader)); // the leader last, as the others then elect one
-        if (leaving.isPresent() && voters.size() - 1 > members.voters().size() / 2) {
+                .min(Comparator.comparing(voter -> voter == leader))); // the leader last, as the others then elect one
+        boolean enoughRemain = voters.size() - 1 > members.voters().size() / 2;
+        boolean majorityStays = voters.size() > 1 && voters.size() % 2 == 1;
+        if (leaving.isPresent() && (enoughRemain || (absent.isPresent() && majorityStays))) {
             return next.without(leaving.get());
         }
         for (ClusterMember member : members.voters()) {

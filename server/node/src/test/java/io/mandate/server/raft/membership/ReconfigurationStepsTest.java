@@ -87,6 +87,22 @@ class ReconfigurationStepsTest {
         assertThat(step(next, three).voters()).containsExactly(1L, 4L);
     }
 
+    /** With 2 and its successor 5 among four voters, the loss of 5 would leave no majority. */
+    @Test
+    void aLostVoterGoesBeforeAnotherComesIfTheMajorityStaysAsLarge() {
+        Members four = members(2, 1, 3, 4, 5);
+        Configuration present = configuration(four, List.of(1L, 2L, 3L), 4L, 5L);
+        assertThat(step(present, four, 3L, 5L).voters()).containsExactly(1L, 3L);
+        assertThat(step(present, four, 2L, 3L, 5L).voters()).containsExactly(1L, 2L, 3L, 5L);
+    }
+
+    @Test
+    void ofTwoVotersThatLeaveTheAbsentOneGoesFirst() {
+        Members three = members(2, 1, 4, 5);
+        Configuration present = configuration(three, List.of(1L, 2L, 3L), 4L, 5L);
+        assertThat(step(present, three, 2L).voters()).containsExactly(1L, 2L);
+    }
+
     /**
      * Whatever was decided meanwhile, by whichever leader, each step changes one voter, and the last one is reached.
      */
