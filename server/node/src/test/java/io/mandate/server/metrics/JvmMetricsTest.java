@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.server.meter.TextMetrics;
 import java.lang.management.ManagementFactory;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class JvmMetricsTest {
+    /** The JVM may report other collections before this one. */
+    private static final Pattern REQUESTED =
+            Pattern.compile("jvm_gc_pause_seconds_count\\{action=\".+\",cause=\"System.gc..\",gc=\".+\"} [1-9]");
+
     @Test
     void aCollectionIsCountedWithWhatItLeft() {
         TextMetrics metrics = new TextMetrics();
@@ -20,10 +25,8 @@ class JvmMetricsTest {
             eventually(
                     "the report of the collection",
                     metrics::text,
-                    text -> !text.contains("\njvm_gc_live_data_size_bytes 0\n"));
+                    text -> REQUESTED.matcher(text).find() && !text.contains("\njvm_gc_live_data_size_bytes 0\n"));
             assertThat(metrics.text())
-                    .containsPattern(
-                            "jvm_gc_pause_seconds_count\\{action=\".+\",cause=\"System.gc..\",gc=\".+\"} [1-9]")
                     .containsPattern("\njvm_gc_max_data_size_bytes [1-9]")
                     .contains("# TYPE jvm_gc_pause_seconds summary", "# TYPE jvm_gc_pause_seconds_max gauge");
         }
