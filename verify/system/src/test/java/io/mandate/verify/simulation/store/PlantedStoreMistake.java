@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 /** Mistakes of what surrounds the consensus core, each with the invariant that it breaks. */
 enum PlantedStoreMistake {
     VOTE_FORGOTTEN_BY_A_RESTART(231, "server.log.SegmentLog", "note", Empty.class, "Election Safety"),
-    APPLIED_TWICE_AFTER_A_RESTART(13, "server.raft.group.Applier", "restore", OneLess.class, "State Machine Safety"),
+    APPLIED_TWICE_AFTER_A_RESTART(3, "server.raft.group.Applier", "restore", OneLess.class, "State Machine Safety"),
     HEARTBEATS_TAKEN_FOR_ANOTHER_GROUPS(
             6, "server.raft.codec.MessageCodec", "write", HeartbeatOfGroupZero.class, "No Failure"),
     READ_BEFORE_ALL_IS_APPLIED(1, "server.raft.group.ReadBarriers", "applied", Latest.class, "S1"),
     REPEATED_REQUEST_APPLIED_AGAIN(1, "keyspace.dedup.ClientSessions", "remember", Nothing.class, "S3"),
-    SNAPSHOT_WITHOUT_LEASES(1, "keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
-    SNAPSHOT_WITHOUT_SESSIONS(1, "keyspace.state.StateBuilder", "addAnswer", Nothing.class, "S4"),
-    SNAPSHOT_WITHOUT_MEMBERS(1, "keyspace.state.StateBuilder", "addMember", Nothing.class, "S4"),
+    SNAPSHOT_WITHOUT_LEASES(141, "keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
+    SNAPSHOT_WITHOUT_SESSIONS(11, "keyspace.state.StateBuilder", "addAnswer", Nothing.class, "S4"),
+    SNAPSHOT_WITHOUT_MEMBERS(3, "keyspace.state.StateBuilder", "addMember", Nothing.class, "S4"),
     EVENTS_DROPPED_WHEN_A_WATCH_IS_SLOW(10, "server.watch.WatchHub", "unsyncAll", Nothing.class, "S5"),
-    RENEWAL_WITHOUT_EFFECT(1, "server.lease.LeaseClock", "renew", LongAgo.class, "L1"),
+    RENEWAL_WITHOUT_EFFECT(6, "server.lease.LeaseClock", "renew", LongAgo.class, "L1"),
     SUSPENSION_OF_THE_LEADER_COUNTED(10, "server.lease.SuspensionAwareClock", "read", AsPlanned.class, "L3"),
     LEASE_NOT_GIVEN_ITS_WHOLE_TIME_BY_THE_NEXT_LEADER(16, "server.lease.LeaseClock", "start", LongAgo.class, "L4"),
 
@@ -44,7 +44,7 @@ enum PlantedStoreMistake {
         }
     },
     DAMAGED_SNAPSHOT_PASSED_ON(
-            208, "server.raft.snapshot.SnapshotReceiver", "requireWhole", Nothing.class, "No Failure|Recovery") {
+            215, "server.raft.snapshot.SnapshotReceiver", "requireWhole", Nothing.class, "No Failure|Recovery") {
         /** The sender checks a snapshot too. */
         @Override
         List<Mutation> mutations() {
@@ -57,14 +57,14 @@ enum PlantedStoreMistake {
             "latestWitness",
             Absent.class,
             "Leader Completeness|State Machine Safety|Election Safety"),
-    OLDER_DISK_NOT_NOTICED(235, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
-    LOST_DISK_WAITED_FOR(1_205, "server.raft.membership.LostDisks", "isLost", AlwaysFalse.class, "Progress"),
-    LEADER_WITH_A_HUNG_DISK_STAYS(14, "server.raft.host.StallDetector", "mustGiveWay", AlwaysFalse.class, "Progress"),
+    OLDER_DISK_NOT_NOTICED(245, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
+    LOST_DISK_WAITED_FOR(2_175, "server.raft.membership.LostDisks", "isLost", AlwaysFalse.class, "Progress"),
+    LEADER_WITH_A_HUNG_DISK_STAYS(164, "server.raft.host.StallDetector", "mustGiveWay", AlwaysFalse.class, "Progress"),
     EVENT_FOR_EACH_DELETED_KEY(177, "keyspace.state.Changes", "areFewEnough", AlwaysTrue.class, "Events Fit"),
     ANSWER_WITHOUT_A_BOUND(7, "keyspace.api.AnswerRules", "bytesMax", Unlimited.class, "Answer Fits"),
     REPLAY_WITHOUT_TRIMMING(7, "server.raft.group.KeyspaceMachine", "mustTrimFirst", AlwaysFalse.class, "Data Fit"),
-    SNAPSHOT_LOADED_BESIDE_THE_OLD_DATA(397, "keyspace.Keyspace", "released", Itself.class, "Snapshot Fits"),
-    RESTORE_WITH_A_LEAST_STEP(99, "keyspace.api.RevisionClock", "revisionAfterRestore", LeastStep.class, "E1");
+    SNAPSHOT_LOADED_BESIDE_THE_OLD_DATA(16_767, "keyspace.Keyspace", "released", Itself.class, "Snapshot Fits"),
+    RESTORE_WITH_A_LEAST_STEP(399, "keyspace.api.RevisionClock", "revisionAfterRestore", LeastStep.class, "E1");
 
     /** A seed that detected the mistake when they were last searched. A search keeps to this seed's {@link Profile}. */
     final long knownSeed;
