@@ -71,7 +71,7 @@ final class NodeFlags {
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             description = "How long a new cluster waits for all nodes of --initial-cluster, before a majority of them"
-                    + " begins it (1m).")
+                    + " begins it; 0s for not at all (1m).")
     Duration initialClusterWait = Duration.ofMinutes(1);
 
     @Option(

@@ -42,7 +42,7 @@ public final class GroupCore {
     private boolean inDoubt;
 
     private boolean withdrawn;
-    private boolean awaitsFounders;
+    private volatile boolean awaitsFounders;
 
     GroupCore(GroupContext context) {
         this.group = context.group();
@@ -159,6 +159,11 @@ public final class GroupCore {
         awaitsFounders = awaits;
     }
 
+    /** Any thread may ask. */
+    boolean awaitsFounders() {
+        return awaitsFounders;
+    }
+
     /** Whether this member has never had an entry or a snapshot. */
     public boolean isLogEmpty() {
         return get().last().index() == 0;
@@ -166,7 +171,10 @@ public final class GroupCore {
 
     /** A member that loads a snapshot does not campaign, because it could serve nobody. Is called in each turn. */
     void refrainWhileLoading(boolean loading) {
-        get().refrainFromCampaigns(withdrawn || loading || (awaitsFounders && isLogEmpty()));
+        if (awaitsFounders && !isLogEmpty()) {
+            awaitsFounders = false;
+        }
+        get().refrainFromCampaigns(withdrawn || loading || awaitsFounders);
     }
 
     /** An entry that all members are known to have acknowledged, or {@link Position#ZERO}. */

@@ -206,9 +206,11 @@ public final class RaftGroup {
         configurations.advance(raft, leader.isSelf(), nowNanos);
     }
 
-    /** Warns if the group has been without a leader for too long at that time. */
+    /** Warns if the group has been without a leader for too long at that time, unless that is on purpose. */
     public void warnIfLeaderless(long nowNanos) {
-        noLeaderWarning.tick(nowNanos);
+        if (!core.awaitsFounders()) {
+            noLeaderWarning.tick(nowNanos);
+        }
     }
 
     /** What the core wants to be done now; nothing when the turn is over. */

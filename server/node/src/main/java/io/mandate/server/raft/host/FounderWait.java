@@ -59,9 +59,8 @@ final class FounderWait {
     private void notice(Duration limit) {
         if (!missing.isEmpty() && isNewCluster()) {
             LOG.warn(
-                    "waiting-for-founders missing={} at-most-ms={} remedy=\"start them; if this cluster has run before,"
-                            + " stop this node, because it has lost its data; --initial-cluster-wait 0s begins"
-                            + " without them\"",
+                    "waiting-for-founders missing={} initial-cluster-wait-ms={} remedy=\"start them. If this cluster"
+                            + " has run before, this node has lost its data: stop it before the wait is over\"",
                     missing.values(),
                     limit.toMillis());
         }

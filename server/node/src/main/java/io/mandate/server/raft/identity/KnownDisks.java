@@ -100,7 +100,8 @@ public final class KnownDisks {
 
     private static String rejectionAsWiped(PeerHello other) {
         return hadAnotherDisk(other.memberId()) + ": a node that lost its disk must not vote again;"
-                + " start it with an empty --data-dir and --initial-cluster-state existing";
+                + " start it with an empty --data-dir and --initial-cluster-state existing, or, if a majority has"
+                + " lost its disks, start a survivor with --force-new-cluster";
     }
 
     /** How the rejection of a member's disk begins. The member recognizes it by that, so it is part of the protocol. */

@@ -84,7 +84,7 @@ public final class NoLeaderWarning {
         int majority = members.getAsInt() / 2 + 1;
         return connected.getAsInt() < majority
                 ? "a majority is " + majority + " members: start the others, or repair the network between them;"
-                        + " peer-refused or peer-rejected in a log means that their settings differ"
+                        + " peer-refused or peer-rejected in a log says why a member is not accepted"
                 : "a majority is connected but elects no leader: check the logs of all members for errors, and for a"
                         + " disk or a machine that stalls for longer than --election-timeout";
     }
