@@ -3,6 +3,7 @@ package io.mandate.raft;
 import io.mandate.raft.Message.VoteRequest.Purpose;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -12,6 +13,7 @@ final class Candidate implements Role {
     private final long dueNanos;
     private final Map<Long, Boolean> votes = new HashMap<>();
     private final Set<Long> abstentions = new HashSet<>();
+    private boolean askedLearners;
 
     Candidate(Purpose purpose, long dueNanos) {
         this.purpose = purpose;
@@ -47,7 +49,25 @@ final class Candidate implements Role {
     /** @param lostDisks see {@link RaftCore#setLostDisks} */
     boolean hasWon(Configuration configuration, Set<Long> lostDisks) {
         return configuration.hasMajority(voter -> votes.getOrDefault(voter, false))
-                || (configuration.hasMajority(this::agrees) && isUnopposed(configuration, lostDisks));
+                || (haveVotersAgreed(configuration, lostDisks)
+                        && configuration.possibleVoters().stream().allMatch(learner -> yields(learner, lostDisks)));
+    }
+
+    /** The learners that must be asked now: once, when nothing else is missing. */
+    List<Long> learnersToAsk(Configuration configuration, Set<Long> lostDisks) {
+        if (askedLearners || !haveVotersAgreed(configuration, lostDisks)) {
+            return List.of();
+        }
+        askedLearners = true;
+        return configuration.possibleVoters();
+    }
+
+    private boolean haveVotersAgreed(Configuration configuration, Set<Long> lostDisks) {
+        return configuration.hasMajority(this::agrees) && isUnopposed(configuration, lostDisks);
+    }
+
+    private boolean yields(long member, Set<Long> lostDisks) {
+        return agrees(member) || (lostDisks.contains(member) && !votes.containsKey(member));
     }
 
     private boolean agrees(long voter) {
@@ -61,8 +81,7 @@ final class Candidate implements Role {
      * whose disk is lost is one of that minority, and has nothing to refuse with.
      */
     private boolean isUnopposed(Configuration configuration, Set<Long> lostDisks) {
-        return configuration.voters().stream()
-                .allMatch(voter -> agrees(voter) || (lostDisks.contains(voter) && !votes.containsKey(voter)));
+        return configuration.voters().stream().allMatch(voter -> yields(voter, lostDisks));
     }
 
     boolean hasLost(Configuration configuration) {

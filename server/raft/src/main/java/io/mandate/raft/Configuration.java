@@ -18,9 +18,14 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
     /** The leader sends every entry to each member. */
     public static final int MEMBERS_MAX = 32;
 
-    /** What the caller keeps with the members, such as their addresses. The core replicates it and does not read it. */
+    /** What the caller keeps with the members, such as their addresses. The core replicates it. */
     @FunctionalInterface
     public interface Details {
+        /** Whether the next change may make this learner a voter. */
+        default boolean mayPromote(long learner) {
+            return true;
+        }
+
         Details NONE = () -> 0;
 
         /** The size of the encoded details, in bytes. */
@@ -90,6 +95,16 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
 
     public boolean isVoter(long member) {
         return voters.contains(member);
+    }
+
+    /**
+     * The learners that an election by abstentions needs. If an even number of voters has grown by one, the new voter
+     * and a minority that has forgotten are a majority. With an odd number, any majority has another of these voters.
+     */
+    List<Long> possibleVoters() {
+        return voters.size() % 2 == 0
+                ? learners.stream().filter(details::mayPromote).toList()
+                : List.of();
     }
 
     public boolean isMember(long member) {

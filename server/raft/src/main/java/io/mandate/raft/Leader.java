@@ -272,7 +272,9 @@ final class Leader implements Role {
             return log.durableIndex();
         }
         Progress progress = others.get(member);
-        return progress == null ? 0 : progress.countedIndex();
+        long index = progress == null ? 0 : progress.countedIndex();
+        // A new voter counts only when it knows that it is one. Until then it answers candidates as a learner.
+        return log.isConfigurationCommitted() || log.configurationAt(index).isVoter(member) ? index : 0;
     }
 
     private void endRound() {

@@ -249,9 +249,9 @@ public final class RaftCore {
         }
     }
 
-    /** The voters whose disks are known to be lost. An election that needs every voter does not wait for them. */
-    public void setLostDisks(Set<Long> voters) {
-        lostDisks = Set.copyOf(voters);
+    /** The members whose disks are known to be lost. An election that needs every voter does not wait for them. */
+    public void setLostDisks(Set<Long> members) {
+        lostDisks = Set.copyOf(members);
     }
 
     private void standSoon(long dead) {
@@ -545,6 +545,10 @@ public final class RaftCore {
             }
         } else if (candidate.hasLost(log.configuration())) {
             follow(ballot.term(), Ballot.NOBODY);
+        } else {
+            candidate
+                    .learnersToAsk(log.configuration(), lostDisks)
+                    .forEach(learner -> askForVote(learner, candidate.purpose()));
         }
     }
 

@@ -84,7 +84,9 @@ final class Receiver implements Message.Handler {
         promises.note(request.from(), request.term(), Position.ZERO);
         // A member that is recovering does not campaign, so its longer log must not keep the others from winning.
         Position own = core.ballot().isRecovering() ? log.position(log.committedIndex()) : log.last();
-        boolean granted = request.last().isUpToDateWith(own)
+        boolean upToDate = request.last().isUpToDateWith(own);
+        // Nothing was committed by a learner's answers, and it cannot campaign with its longer log. So it abstains.
+        boolean granted = (upToDate || log.configuration().learners().contains(self))
                 && (preVote ? !hearsLeader() : core.ballot().allows(request.from()));
         if (granted && !preVote) {
             if (core.ballot().vote() == Ballot.NOBODY) {
@@ -99,7 +101,7 @@ final class Receiver implements Message.Handler {
             }
         }
         core.send(
-                granted && !core.ballot().vouchesFor(request.last())
+                granted && !(upToDate && core.ballot().vouchesFor(request.last()))
                         ? new Abstention(self, request.from(), core.term(), preVote)
                         : new VoteResponse(self, request.from(), core.term(), preVote, granted));
     }

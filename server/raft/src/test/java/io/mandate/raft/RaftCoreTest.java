@@ -155,6 +155,66 @@ class RaftCoreTest {
         assertThat(turn(member)).map(Ready::ballot).containsExactly(Optional.of(new Ballot(5, 2)));
     }
 
+    /** A member of two voters and the learner 3, with one entry. */
+    private static RaftCore besideALearner(long self) {
+        return new RaftCore(
+                RaftOptions.of(SECOND, SECOND / 10, 0),
+                self,
+                new Ballot(1, Ballot.NOBODY),
+                new Snapshot(new Position(1, 1), new Configuration(List.of(1L, 2L), List.of(3L))),
+                List.of(),
+                new SplittableRandom(1),
+                0);
+    }
+
+    /** Member 3 may have become a voter, and committed entries with member 2, which has forgotten them. */
+    @Test
+    void anAbstentionOfOneOfTwoVotersElectsNobodyUntilTheLearnerAgrees() {
+        RaftCore candidate = besideALearner(1);
+        candidate.advanceTo(candidate.dueNanos());
+        turn(candidate);
+        candidate.receive(new Message.Abstention(2, 1, 1, true));
+        assertThat(candidate.term()).isEqualTo(1);
+        assertThat(sent(candidate)).contains(new VoteRequest(1, 3, 1, new Position(1, 1), Purpose.PRE_VOTE));
+        candidate.receive(new VoteResponse(3, 1, 1, true, true));
+        turn(candidate);
+
+        candidate.receive(new Message.Abstention(2, 1, 2, false));
+        assertThat(candidate.leader()).isEqualTo(Ballot.NOBODY);
+        candidate.receive(new Message.Abstention(3, 1, 2, false));
+        assertThat(candidate.leader()).isEqualTo(1);
+    }
+
+    @Test
+    void aLearnerWithALongerLogAbstains() {
+        RaftCore learner = besideALearner(3);
+        learner.receive(new VoteRequest(1, 3, 1, Position.ZERO, Purpose.PRE_VOTE));
+        assertThat(sent(learner)).contains(new Message.Abstention(3, 1, 1, true));
+    }
+
+    @Test
+    void aNewVoterCommitsNothingBeforeItHasItsPromotion() {
+        RaftCore leader = besideALearner(1);
+        leader.advanceTo(leader.dueNanos());
+        turn(leader);
+        leader.receive(new VoteResponse(2, 1, 1, true, true));
+        turn(leader);
+        leader.receive(new VoteResponse(2, 1, 2, false, true));
+        turn(leader);
+        leader.receive(new AppendResponse(2, 1, 2, 1, 2, 0, false));
+        leader.changeMembers(leader.configuration().withLearner(4));
+        turn(leader);
+        leader.receive(new AppendResponse(2, 1, 2, 2, 3, 0, false));
+        leader.propose(() -> 1);
+        leader.changeMembers(leader.configuration().withVoter(3));
+        turn(leader);
+
+        leader.receive(new AppendResponse(3, 1, 2, 1, 4, 0, false));
+        assertThat(leader.status().committedIndex()).isEqualTo(3);
+        leader.receive(new AppendResponse(3, 1, 2, 4, 5, 0, false));
+        assertThat(leader.status().committedIndex()).isEqualTo(5);
+    }
+
     @Test
     void aCallerThatPersistsOutOfOrderIsStopped() {
         RaftCore leader = leader();

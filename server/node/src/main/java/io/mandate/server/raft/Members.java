@@ -179,4 +179,9 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
     public String toString() {
         return "version " + version + " " + list;
     }
+
+    @Override
+    public boolean mayPromote(long learner) {
+        return find(learner).filter(ClusterMember::voter).isPresent();
+    }
 }

@@ -90,8 +90,8 @@ public final class GroupCore {
     }
 
     /** See {@link RaftCore#setLostDisks}. */
-    public void setLostDisks(Set<Long> voters) {
-        get().setLostDisks(voters);
+    public void setLostDisks(Set<Long> members) {
+        get().setLostDisks(members);
     }
 
     /** Another member says that its disk has gone back in time. */

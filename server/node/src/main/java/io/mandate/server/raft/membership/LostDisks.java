@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Tells the groups which voters will not come back with their data: another disk asks for their place, or they were
+ * Tells the groups which members will not come back with their data: another disk asks for their place, or they were
  * removed. An election that needs every voter must not wait for these, because it takes a leader to replace them. Runs
  * on the node's loop, once the groups are restored.
  */
@@ -43,8 +43,8 @@ final class LostDisks {
                         .noneMatch(group -> group.core().configuration().isMember(member)));
         for (RaftGroup group : groups) {
             group.core()
-                    .setLostDisks(group.core().configuration().voters().stream()
-                            .filter(voter -> !network.isConnected(voter) && isLost(voter, group))
+                    .setLostDisks(group.core().configuration().members().stream()
+                            .filter(member -> !network.isConnected(member) && isLost(member, group))
                             .collect(Collectors.toUnmodifiableSet()));
         }
     }
