@@ -3,8 +3,8 @@ package io.mandate.server.raft.host;
 import static io.mandate.server.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.server.raft.snapshot.SnapshotFiles;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,11 +13,18 @@ class AppliedIndexTest {
     @TempDir
     Path directory;
 
+    /** By the names of the files: a node that runs may delete one before it could be read. */
     private static long snapshotIndex(TestCluster cluster, long member) {
-        return SnapshotFiles.of(cluster.options(member, false), 0)
-                .latest()
-                .map(stored -> stored.snapshot().last().index())
-                .orElse(0L);
+        String[] names = cluster.options(member, false)
+                .dataDirectory()
+                .resolve("snapshots/0")
+                .toFile()
+                .list((parent, name) -> name.matches("[0-9a-f]{16}"));
+        return Stream.ofNullable(names)
+                .flatMap(Stream::of)
+                .mapToLong(name -> Long.parseLong(name, 16))
+                .max()
+                .orElse(0);
     }
 
     @Test
