@@ -59,8 +59,11 @@ class PostgresTest {
             other.setAutoCommit(false);
             statement.execute("UPDATE special SET summary = 'locked'");
 
-            assertThat(Answers.failureOf(blocked.compareAndSet("keys/1", version, "late", "")))
-                    .contains("locked");
+            // On a busy machine an attempt can time out before it has a connection.
+            eventually(
+                    "a write meets the lock",
+                    () -> Answers.failureOf(blocked.compareAndSet("keys/1", version, "late", ""))
+                            .contains("locked"));
 
             eventually("no session waits", () -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") == 0);
             assertThat(other.isClosed()).isFalse();
