@@ -53,15 +53,20 @@ abstract class JdbcConformance {
 
         @Override
         protected CasStore connect(InetSocketAddress address) {
-            return connect(address, OPTIONS.timeout());
+            return JdbcStore.records(poolAt(address), OPTIONS);
         }
 
+        /** Does not borrow: HikariCP logs in on one thread, which a silence during a login stops for good. */
         @Override
         protected CasStore connect(InetSocketAddress address, Duration timeout) {
+            return new JdbcRecords(ConnectionsBesidePool.ifPossible(poolAt(address)), null, OPTIONS.timeout(timeout));
+        }
+
+        private HikariDataSource poolAt(InetSocketAddress address) {
             String there = "//" + address.getHostString() + ":" + address.getPort();
             HikariDataSource pool = Server.pool(ADDRESS.matcher(server.url()).replaceFirst(there));
             unreliable.add(pool);
-            return JdbcStore.records(pool, OPTIONS.timeout(timeout));
+            return pool;
         }
 
         @AfterEach
