@@ -109,8 +109,11 @@ final class PeerPort {
     }
 
     void close() {
-        if (listening != null) {
-            listening.close().awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX);
+        if (listening != null && listening.close().awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX)) {
+            // The JDK frees the port at the loop's next select, and a scheduled task runs only after one.
+            endpoint.eventLoop()
+                    .schedule(() -> {}, 1, TimeUnit.MILLISECONDS)
+                    .awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX);
         }
         connections.close().awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX);
     }

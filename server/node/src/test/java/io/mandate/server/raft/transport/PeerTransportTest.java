@@ -1,6 +1,7 @@
 package io.mandate.server.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -24,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -64,6 +66,25 @@ class PeerTransportTest {
             closed.endpoint()
                     .rejected("a peer", catchThrowable(() -> closed.endpoint().validate(hello)));
             assertThat(logged.all()).isEmpty();
+        }
+    }
+
+    @Test
+    void thePortIsFreeWhenCloseReturnsAlthoughTheLoopIsBusy() throws IOException {
+        int port = FreePorts.one();
+        PeerTransport transport = transport(CLUSTER, port);
+        keepFromSelector(transport.endpoint().eventLoop(), System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(400));
+
+        transports.close(transport);
+
+        assertThatCode(() -> new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close())
+                .doesNotThrowAnyException();
+    }
+
+    /** A loop runs its tasks for up to a second before it selects again. */
+    private static void keepFromSelector(Executor loop, long untilNanos) {
+        if (untilNanos - System.nanoTime() > 0) {
+            loop.execute(() -> keepFromSelector(loop, untilNanos));
         }
     }
 
