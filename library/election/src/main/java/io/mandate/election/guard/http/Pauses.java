@@ -17,10 +17,25 @@ final class Pauses {
 
     private static final long LOSS_NANOS_MAX = 1_000_000_000;
 
+    /** A round that fails has two requests at least, and a whole one has nine. */
+    private static final long ROUNDS_PER_PAUSE = 4;
+
+    private static final long ROUNDS_PER_PAUSE_MAX = 128;
+    private static final long ROUND_NANOS_MAX = 2_000_000_000;
+
     private Pauses() {}
 
     static long afterConflict(int conflicts, RandomGenerator random) {
         return pause(CONFLICT_NANOS, CONFLICT_NANOS_MAX, conflicts, random);
+    }
+
+    /**
+     * Of writers that collide one succeeds, but provers can all spoil each other's rounds. So these pauses are measured
+     * in the time of the round that has failed: they must leave room for a whole one, however slow the server is.
+     */
+    static long afterSpoiledRound(int rounds, long roundNanos, RandomGenerator random) {
+        long unitNanos = Math.min(roundNanos, ROUND_NANOS_MAX);
+        return pause(ROUNDS_PER_PAUSE * unitNanos, ROUNDS_PER_PAUSE_MAX * unitNanos, rounds, random);
     }
 
     static long afterLoss(int losses, RandomGenerator random) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PreconditionProof {
     /** More provers than 20 at once on one probe are not expected. */
-    private static final int ROUNDS_MAX = 20;
+    static final int ROUNDS_MAX = 20;
 
     /** A server that compares first and writes then mostly admits two of so many. */
     private static final int RACERS = 8;
@@ -41,10 +41,11 @@ final class PreconditionProof {
 
     void run() throws InterruptedException {
         for (int round = 1; round <= ROUNDS_MAX; round++) {
+            long startNanos = System.nanoTime();
             if (prove()) {
                 return;
             }
-            TimeUnit.NANOSECONDS.sleep(Pauses.afterConflict(round, random));
+            TimeUnit.NANOSECONDS.sleep(Pauses.afterSpoiledRound(round, System.nanoTime() - startNanos, random));
         }
         throw new GuardException(
                 "the probe " + name() + " was written by others in each of " + ROUNDS_MAX
