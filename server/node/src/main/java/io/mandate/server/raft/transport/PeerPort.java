@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -17,6 +18,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -109,11 +111,12 @@ final class PeerPort {
     }
 
     void close() {
-        if (listening != null && listening.close().awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX)) {
-            // The JDK frees the port at the loop's next select, and a scheduled task runs only after one.
-            endpoint.eventLoop()
-                    .schedule(() -> {}, 1, TimeUnit.MILLISECONDS)
-                    .awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX);
+        if (listening != null) {
+            // The JDK frees the port at the loop's next select. What the loop itself schedules runs only after one.
+            EventLoop loop = listening.eventLoop();
+            Promise<Boolean> freed = loop.newPromise();
+            listening.close().addListener(closed -> loop.schedule(() -> freed.setSuccess(true), 0, TimeUnit.SECONDS));
+            freed.awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX);
         }
         connections.close().awaitUninterruptibly(PeerEndpoint.CLOSE_MILLIS_MAX);
     }
