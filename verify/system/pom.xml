@@ -60,6 +60,13 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
+    <!-- Only its verifier is used, which judges histories. That of Lincheck 3 needs an agent in the JVM. -->
+    <dependency>
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>lincheck-jvm</artifactId>
+      <version>${lincheck.version}</version>
+      <optional>true</optional>
+    </dependency>
     <!-- A database in the thread that asks it, for the simulations. -->
     <dependency>
       <groupId>com.h2database</groupId>

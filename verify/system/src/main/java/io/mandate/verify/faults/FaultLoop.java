@@ -1,20 +1,16 @@
 package io.mandate.verify.faults;
 
-import io.mandate.etcdapi.KVGrpc;
-import io.mandate.etcdapi.RangeRequest;
-import io.mandate.etcdapi.RangeResponse;
-import io.mandate.verify.faults.ClientOperation.Outcome;
-import io.mandate.verify.faults.ClientOperation.Write;
+import io.mandate.verify.history.ClientOperation;
+import io.mandate.verify.history.ClientOperation.Outcome;
+import io.mandate.verify.history.ClientOperation.Write;
+import io.mandate.verify.history.History;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.Pause;
 import io.mandate.verify.process.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -24,18 +20,7 @@ import java.util.concurrent.locks.LockSupport;
  * must be new, because a history begins with the first write.
  */
 public final class FaultLoop {
-    /** An empty store is at revision 1. */
-    private static final long FIRST_REVISION = 2;
-
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration FLOOR_TIMEOUT = Duration.ofMinutes(1);
-    private static final long REQUEST_SECONDS_MAX = 20;
-
-    /**
-     * After the run, a second watch reads the whole history again, up to this length: etcd delivers an old history in
-     * rounds, each of which reads all that is left.
-     */
-    private static final long REPEATED_WATCH_REVISIONS_MAX = 150_000;
 
     private final ProcessCluster cluster;
     private final Options options;
@@ -104,12 +89,13 @@ public final class FaultLoop {
     }
 
     private Report run(Runnable change) {
-        List<GroupRun> runs = new ArrayList<>();
-        try {
-            for (int group = 0; group < options.groups(); group++) {
-                runs.add(new GroupRun(new GroupStore(cluster, group)));
-            }
-            long startNanos = System.nanoTime();
+        Workload.Load each = new Workload.Load(
+                Math.max(1, options.clients() / options.groups()),
+                0,
+                options.keys(),
+                Workload.OPERATIONS_PER_SECOND_MAX / options.groups());
+        long startNanos = System.nanoTime();
+        try (CheckedLoad load = new CheckedLoad(cluster, options.groups(), each, options.oldReads(), options.seed())) {
             change.run();
             for (int round = 0; round < options.rounds(); round++) {
                 pause(300, 1500);
@@ -120,67 +106,18 @@ public final class FaultLoop {
                 }
             }
             pause(500, 1000);
-            awaitFloor(runs);
-            runs.forEach(GroupRun::stop);
-            long elapsedNanos = System.nanoTime() - startNanos;
-            List<String> failures = new ArrayList<>();
-            runs.forEach(run -> run.judge(failures));
-            return report(runs, Duration.ofNanos(elapsedNanos), failures);
-        } finally {
-            runs.forEach(GroupRun::close);
+            awaitFloor(load, startNanos);
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+            return report(load.stopAndCheck(), elapsed);
         }
     }
 
     /** A slow machine takes longer, and the run proves as much. */
-    private void awaitFloor(List<GroupRun> runs) {
+    private void awaitFloor(CheckedLoad load, long startNanos) {
         long endNanos = System.nanoTime() + FLOOR_TIMEOUT.toNanos();
         while (System.nanoTime() - endNanos < 0
-                && (runs.stream().anyMatch(run -> run.workload.acknowledged() == 0)
-                        || runs.stream()
-                                        .mapToLong(run -> run.workload.acknowledged())
-                                        .sum()
-                                < options.acknowledgedFloor())) {
+                && (!load.hasAcknowledgedSince(startNanos) || load.acknowledged() < options.acknowledgedFloor())) {
             Pause.of(Duration.ofMillis(50));
-        }
-    }
-
-    /** The load and the history of one group. */
-    private final class GroupRun implements AutoCloseable {
-        private final GroupStore store;
-        private final HistoryWatch live;
-        private final Workload workload;
-        private List<ClientOperation> history = List.of();
-
-        GroupRun(GroupStore store) {
-            this.store = store;
-            // Resumes at another node if this one is the first to fail.
-            this.live = HistoryWatch.start(store, store.awaitLeader(), FIRST_REVISION);
-            Workload.Load load = new Workload.Load(
-                    Math.max(1, options.clients() / options.groups()),
-                    options.keys(),
-                    Workload.OPERATIONS_PER_SECOND_MAX / options.groups());
-            this.workload = Workload.start(store, load, options.oldReads(), options.seed() + store.group());
-        }
-
-        void stop() {
-            history = workload.stop();
-        }
-
-        void judge(List<String> failures) {
-            String where = options.groups() == 1 ? "" : "group " + store.group() + ": ";
-            long lastRevision = Replicas.currentRevision(store);
-            List<LogEntry> log = live.awaitRevision(lastRevision, CATCH_UP_TIMEOUT);
-            List<String> found = new ArrayList<>();
-            HistoryChecker.check(log, FIRST_REVISION, history).forEach(violation -> found.add(violation.toString()));
-            checkRepeatedWatch(store, log, lastRevision, found);
-            checkNodes(store, log, log.get(log.size() - 1).revision(), found);
-            found.forEach(failure -> failures.add(where + failure));
-        }
-
-        @Override
-        public void close() {
-            workload.close();
-            live.close();
         }
     }
 
@@ -228,54 +165,15 @@ public final class FaultLoop {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(millisMin, millisMax)));
     }
 
-    private void checkRepeatedWatch(GroupStore store, List<LogEntry> log, long lastRevision, List<String> failures) {
-        if (lastRevision > REPEATED_WATCH_REVISIONS_MAX) {
-            return;
-        }
-        try (HistoryWatch again = HistoryWatch.start(store, random.nextInt(cluster.size()), FIRST_REVISION)) {
-            List<LogEntry> repeated = again.awaitRevision(lastRevision, CATCH_UP_TIMEOUT);
-            int compared = Math.min(log.size(), repeated.size());
-            if (!log.subList(0, compared).equals(repeated.subList(0, compared))) {
-                failures.add("WATCH_DIFFERS: the watch during the load and the one after it report different "
-                        + "histories");
-            }
-        }
-    }
-
-    /** Checks that every node has the state that follows from the log, and that all hashes are equal. */
-    private void checkNodes(GroupStore store, List<LogEntry> log, long revision, List<String> failures) {
-        Map<Integer, KeyVersion> expected = new HashMap<>();
-        log.forEach(entry -> expected.put(entry.key(), entry.state()));
-        for (ClusterNode node : cluster.nodes()) {
-            Map<Integer, KeyVersion> actual = new HashMap<>();
-            // A linearizable read: the node has applied the revision before it answers.
-            RangeResponse all = KVGrpc.newBlockingStub(store.channel(node))
-                    .withDeadlineAfter(REQUEST_SECONDS_MAX, TimeUnit.SECONDS)
-                    .range(RangeRequest.newBuilder()
-                            .setKey(HistoryKeys.PREFIX)
-                            .setRangeEnd(HistoryKeys.PREFIX_END)
-                            .setRevision(revision)
-                            .build());
-            all.getKvsList().forEach(kv -> actual.put(HistoryKeys.parseKey(kv.getKey()), HistoryKeys.parse(kv)));
-            if (!actual.equals(expected)) {
-                failures.add("STATE_DIFFERS: " + node + " at revision " + revision + " holds " + actual.size()
-                        + " keys, log says " + expected.size());
-            }
-        }
-        Set<Integer> hashes = Replicas.hashes(store, revision);
-        if (hashes.size() != 1) {
-            failures.add("HASH_DIFFERS: " + hashes + " at revision " + revision);
-        }
-    }
-
-    private Report report(List<GroupRun> runs, Duration elapsed, List<String> failures) {
+    private Report report(CheckedLoad.Result result, Duration elapsed) {
+        List<String> failures = new ArrayList<>(result.failures());
         long applied = 0;
         long refused = 0;
         long unknown = 0;
         long reads = 0;
-        for (GroupRun run : runs) {
+        for (History history : result.histories()) {
             long appliedBefore = applied;
-            for (ClientOperation operation : run.history) {
+            for (ClientOperation operation : history.operations()) {
                 if (operation instanceof Write write) {
                     applied += write.outcome() == Outcome.APPLIED ? 1 : 0;
                     refused += write.outcome() == Outcome.REFUSED ? 1 : 0;
@@ -305,10 +203,10 @@ public final class FaultLoop {
                 refused,
                 unknown,
                 reads,
-                runs.stream().mapToInt(run -> run.live.streams()).sum(),
+                result.watchStreams(),
                 elapsed,
-                runs.stream()
-                        .mapToLong(run -> longestOutageMillis(run.history))
+                result.histories().stream()
+                        .mapToLong(history -> longestOutageMillis(history.operations()))
                         .max()
                         .orElse(0),
                 failures);

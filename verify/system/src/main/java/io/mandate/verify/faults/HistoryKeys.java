@@ -2,6 +2,7 @@ package io.mandate.verify.faults;
 
 import com.google.protobuf.ByteString;
 import io.mandate.etcdapi.KeyValue;
+import io.mandate.verify.history.KeyVersion;
 import java.util.Locale;
 
 /** Encodes the numbers of a history as keys and values of the store. */

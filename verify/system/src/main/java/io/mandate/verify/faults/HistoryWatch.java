@@ -8,6 +8,7 @@ import io.mandate.etcdapi.WatchCreateRequest;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.verify.history.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,11 @@ final class HistoryWatch implements AutoCloseable {
             }
         }
         return List.copyOf(entries);
+    }
+
+    /** The revision of the latest event. */
+    synchronized long revision() {
+        return lastRevision;
     }
 
     /** The number of streams so far: 1 if the watch was never interrupted. */

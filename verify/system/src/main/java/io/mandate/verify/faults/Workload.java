@@ -11,9 +11,11 @@ import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.RequestOp;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.TxnResponse;
-import io.mandate.verify.faults.ClientOperation.Outcome;
-import io.mandate.verify.faults.ClientOperation.Read;
-import io.mandate.verify.faults.ClientOperation.Write;
+import io.mandate.verify.history.ClientOperation;
+import io.mandate.verify.history.ClientOperation.Outcome;
+import io.mandate.verify.history.ClientOperation.Read;
+import io.mandate.verify.history.ClientOperation.Write;
+import io.mandate.verify.history.KeyVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +67,10 @@ final class Workload implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(task -> HistoryWatch.daemon(task, "workload"));
     private final long startNanos = System.nanoTime();
+
+    /** From the start to the call of the latest write that was acknowledged. */
+    private final AtomicLong acknowledgedCallNanos = new AtomicLong(-1);
+
     private volatile boolean stopping;
 
     private Workload(GroupStore store, Load load, boolean oldReads, long seed) {
@@ -75,12 +81,16 @@ final class Workload implements AutoCloseable {
         this.idle = new CountDownLatch(load.clients);
         SplittableRandom seeds = new SplittableRandom(seed);
         for (int i = 0; i < load.clients; i++) {
-            clients.add(new Client(i, seeds.split()));
+            clients.add(new Client(i, i < load.readers, seeds.split()));
         }
     }
 
-    /** The size of the load. */
-    record Load(int clients, int keys, long operationsPerSecondMax) {}
+    /**
+     * The size of the load.
+     *
+     * @param readers so many of the clients only read, and stay at their nodes: one that is cut off is still asked
+     */
+    record Load(int clients, int readers, int keys, long operationsPerSecondMax) {}
 
     static Workload start(GroupStore store, Load load, boolean oldReads, long seed) {
         Workload workload = new Workload(store, load, oldReads, seed);
@@ -91,6 +101,11 @@ final class Workload implements AutoCloseable {
     /** Acknowledged writes so far. */
     long acknowledged() {
         return acknowledged.get();
+    }
+
+    /** Whether a write that was sent after this time has been acknowledged. */
+    boolean hasAcknowledgedSince(long nanos) {
+        return acknowledgedCallNanos.get() >= Math.max(0, nanos - startNanos);
     }
 
     /**
@@ -127,9 +142,11 @@ final class Workload implements AutoCloseable {
     private final class Client {
         private final SplittableRandom random;
         private final List<ClientOperation> history = new ArrayList<>();
+        private final boolean reader;
         private int node;
 
-        Client(int index, SplittableRandom random) {
+        Client(int index, boolean reader, SplittableRandom random) {
+            this.reader = reader;
             this.node = index % store.size();
             this.random = random;
         }
@@ -150,7 +167,7 @@ final class Workload implements AutoCloseable {
 
         private void issue() {
             int key = random.nextInt(hints.length());
-            int kind = random.nextInt(6);
+            int kind = reader ? 5 : random.nextInt(6);
             if (kind < 3) {
                 put(key);
             } else if (kind < 5) {
@@ -259,6 +276,7 @@ final class Workload implements AutoCloseable {
 
         private void applied(int key, long value, long expected, long revision, long callNanos, long returnNanos) {
             acknowledged.incrementAndGet();
+            acknowledgedCallNanos.accumulateAndGet(callNanos - startNanos, Math::max);
             acknowledgedRevision.accumulateAndGet(revision, Math::max);
             // The create revision is unknown here; of a hint, only the modification revision is used.
             hints.set(key, new KeyVersion(value, revision, revision, 1));
@@ -293,7 +311,7 @@ final class Workload implements AutoCloseable {
                 if (!answered) {
                     failed(System.nanoTime());
                 }
-                node = (node + 1) % store.size();
+                node = reader ? node : (node + 1) % store.size();
                 if (stopping) {
                     idle.countDown();
                 } else {

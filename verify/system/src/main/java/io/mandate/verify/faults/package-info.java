@@ -1,4 +1,4 @@
-/** Faults in real clusters under load, and the checker of what the clients saw. */
+/** Real clusters under a load whose history is recorded, and faults that need no privileges. */
 @NullMarked
 package io.mandate.verify.faults;
 

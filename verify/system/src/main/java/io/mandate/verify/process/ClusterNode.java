@@ -41,6 +41,7 @@ public final class ClusterNode {
     private final String name;
     private volatile ServerBinary binary;
     private final Path directory;
+    private final String host;
     private final int clientPort;
     private final int peerPort;
     private final @Nullable ClusterCertificates certificates;
@@ -53,6 +54,7 @@ public final class ClusterNode {
             String name,
             ServerBinary binary,
             Path directory,
+            String host,
             int clientPort,
             int peerPort,
             @Nullable ClusterCertificates certificates) {
@@ -60,13 +62,14 @@ public final class ClusterNode {
         this.name = name;
         this.binary = binary;
         this.directory = directory;
+        this.host = host;
         this.clientPort = clientPort;
         this.peerPort = peerPort;
         this.channel = channelBuilder().maxInboundMessageSize(INBOUND_BYTES_MAX).build();
     }
 
     NettyChannelBuilder channelBuilder() {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", clientPort);
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, clientPort);
         return certificates == null ? builder.usePlaintext() : builder.sslContext(certificates.forGrpc("root"));
     }
 
@@ -80,7 +83,7 @@ public final class ClusterNode {
 
     /** {@code host:port} for clients. */
     public String endpoint() {
-        return "127.0.0.1:" + clientPort;
+        return host + ":" + clientPort;
     }
 
     /** {@code http://host:port} for clients. */
@@ -89,7 +92,11 @@ public final class ClusterNode {
     }
 
     public String peerUrl() {
-        return scheme() + "127.0.0.1:" + peerPort;
+        return scheme() + host + ":" + peerPort;
+    }
+
+    public int peerPort() {
+        return peerPort;
     }
 
     public Path dataDirectory() {

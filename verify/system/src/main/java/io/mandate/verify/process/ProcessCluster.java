@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of one cluster, as processes on loopback.
+ * The nodes of one cluster, as processes on this machine.
  *
  * <pre>{@code
  * try (ProcessCluster cluster = ProcessCluster.of(ServerBinary.mandate(), 3, tempDir).start()) {
@@ -52,14 +53,16 @@ public final class ProcessCluster implements AutoCloseable {
     private final ServerBinary binary;
     private final Path directory;
     private final List<String> extraFlags;
+    private final List<String> hosts;
     private final int size;
     private final @Nullable ClusterCertificates certificates;
     private List<ClusterNode> nodes = List.of();
     private LoopbackPorts ports;
 
-    private ProcessCluster(ServerBinary binary, int size, Path directory, List<String> extraFlags) {
+    private ProcessCluster(ServerBinary binary, List<String> hosts, Path directory, List<String> extraFlags) {
         this.binary = binary;
-        this.size = size;
+        this.hosts = List.copyOf(hosts);
+        this.size = hosts.size();
         this.directory = directory;
         this.extraFlags = extraFlags;
         this.certificates = binary.mutualTls() ? new ClusterCertificates(directory) : null;
@@ -68,7 +71,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Creates a cluster that is not yet started.
+     * Creates a cluster on loopback that is not yet started.
      *
      * @param parent an existing directory, in which the cluster creates its own
      * @param extraFlags flags for every node, besides those that name the node and its peers
@@ -77,10 +80,15 @@ public final class ProcessCluster implements AutoCloseable {
         if (nodes < 1) {
             throw new IllegalArgumentException("nodes: " + nodes);
         }
+        return at(binary, Collections.nCopies(nodes, "127.0.0.1"), parent, extraFlags);
+    }
+
+    /** As {@link #of}, with the address of each node. */
+    public static ProcessCluster at(ServerBinary binary, List<String> hosts, Path parent, String... extraFlags) {
         try {
             Path directory =
                     Files.createTempDirectory(parent, binary.kind() + "-").toAbsolutePath();
-            return new ProcessCluster(binary, nodes, directory, List.of(extraFlags));
+            return new ProcessCluster(binary, hosts, directory, List.of(extraFlags));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot make a directory in " + parent, e);
         }
@@ -282,7 +290,13 @@ public final class ProcessCluster implements AutoCloseable {
         for (int i = 0; i < size; i++) {
             String name = "n" + (i + 1);
             created.add(new ClusterNode(
-                    name, binary, directory.resolve(name), ports.get(2 * i), ports.get(2 * i + 1), certificates));
+                    name,
+                    binary,
+                    directory.resolve(name),
+                    hosts.get(i),
+                    ports.get(2 * i),
+                    ports.get(2 * i + 1),
+                    certificates));
         }
         List<String> flags = new ArrayList<>(List.of(
                 "--initial-cluster",

@@ -38,6 +38,13 @@ public record ServerBinary(ServerKind kind, List<String> command, boolean mutual
         return new ServerBinary(kind, command, true);
     }
 
+    /** The same server, started by a program that replaces itself with it, such as {@code env}. */
+    public ServerBinary behind(List<String> program) {
+        List<String> whole = new ArrayList<>(program);
+        whole.addAll(command);
+        return new ServerBinary(kind, whole, mutualTls);
+    }
+
     /** An etcd server. */
     public static ServerBinary etcd(Path program) {
         return new ServerBinary(ServerKind.ETCD, List.of(program.toString()));

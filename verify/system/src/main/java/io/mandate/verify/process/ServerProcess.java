@@ -139,16 +139,25 @@ public final class ServerProcess implements AutoCloseable {
 
     /** The kernel stops each thread when that thread next runs. */
     private boolean isStopped() {
+        return threadStates().matches("T+");
+    }
+
+    /** Whether a thread waits in the kernel and cannot be interrupted, as it does for a disk. */
+    public boolean waitsForDisk() {
+        return threadStates().contains("D");
+    }
+
+    /** The kernel's letter for each thread; empty if a thread has ended meanwhile. */
+    private String threadStates() {
+        StringBuilder states = new StringBuilder();
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid()), "task"))) {
             for (Path thread : threads.toList()) {
                 String status = Files.readString(thread.resolve("stat"));
-                if (!status.substring(status.lastIndexOf(')') + 2).startsWith("T")) {
-                    return false;
-                }
+                states.append(status.charAt(status.lastIndexOf(')') + 2));
             }
-            return true;
+            return states.toString();
         } catch (IOException threadEnded) {
-            return false;
+            return "";
         }
     }
 

@@ -17,6 +17,7 @@ import io.mandate.store.etcd.EtcdStore;
 import io.mandate.verify.faults.FaultLoop;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.ProcessCluster;
+import io.mandate.verify.process.ReleasedBuild;
 import io.mandate.verify.process.TestedServer;
 import java.nio.file.Path;
 import java.time.Duration;

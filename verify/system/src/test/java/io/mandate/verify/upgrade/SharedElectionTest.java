@@ -4,6 +4,7 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.verify.process.ProcessCluster;
+import io.mandate.verify.process.ReleasedBuild;
 import io.mandate.verify.process.TestedServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.BufferedReader;

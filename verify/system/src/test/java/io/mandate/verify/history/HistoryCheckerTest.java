@@ -1,11 +1,11 @@
-package io.mandate.verify.faults;
+package io.mandate.verify.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.verify.faults.ClientOperation.Outcome;
-import io.mandate.verify.faults.ClientOperation.Read;
-import io.mandate.verify.faults.ClientOperation.Write;
-import io.mandate.verify.faults.Violation.Rule;
+import io.mandate.verify.history.ClientOperation.Outcome;
+import io.mandate.verify.history.ClientOperation.Read;
+import io.mandate.verify.history.ClientOperation.Write;
+import io.mandate.verify.history.Violation.Rule;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

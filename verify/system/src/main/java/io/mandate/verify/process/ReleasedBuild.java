@@ -1,16 +1,14 @@
-package io.mandate.verify.upgrade;
+package io.mandate.verify.process;
 
-import io.mandate.verify.process.ServerBinary;
-import io.mandate.verify.process.ServerKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** The unpacked distribution of the latest release. */
-record ReleasedBuild(Path home) {
+public record ReleasedBuild(Path home) {
     private static final String VARIABLE = "RELEASED_MANDATE_HOME";
 
-    static ReleasedBuild find() {
+    public static ReleasedBuild find() {
         String home = System.getenv(VARIABLE);
         if (home == null || !Files.isExecutable(Path.of(home, "mandate"))) {
             throw new IllegalStateException(VARIABLE + (home == null ? " is not set" : " is '" + home + "'")
@@ -20,12 +18,12 @@ record ReleasedBuild(Path home) {
         return new ReleasedBuild(Path.of(home).toAbsolutePath().normalize());
     }
 
-    ServerBinary server() {
+    public ServerBinary server() {
         return new ServerBinary(
                 ServerKind.MANDATE, List.of(home.resolve("mandate").toString(), "server"));
     }
 
-    Path jars() {
+    public Path jars() {
         return home.resolve("lib");
     }
 }

@@ -1,9 +1,9 @@
-package io.mandate.verify.faults;
+package io.mandate.verify.history;
 
-import io.mandate.verify.faults.ClientOperation.Outcome;
-import io.mandate.verify.faults.ClientOperation.Read;
-import io.mandate.verify.faults.ClientOperation.Write;
-import io.mandate.verify.faults.Violation.Rule;
+import io.mandate.verify.history.ClientOperation.Outcome;
+import io.mandate.verify.history.ClientOperation.Read;
+import io.mandate.verify.history.ClientOperation.Write;
+import io.mandate.verify.history.Violation.Rule;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

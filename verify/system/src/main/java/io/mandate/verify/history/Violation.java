@@ -1,4 +1,4 @@
-package io.mandate.verify.faults;
+package io.mandate.verify.history;
 
 /** A violated rule, and the operations or revisions that show it. */
 public record Violation(Rule rule, String evidence) {

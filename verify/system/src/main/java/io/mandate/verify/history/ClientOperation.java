@@ -1,4 +1,4 @@
-package io.mandate.verify.faults;
+package io.mandate.verify.history;
 
 /** One operation as its client saw it. Times are {@code System.nanoTime()} of the JVM in which all clients run. */
 public sealed interface ClientOperation {

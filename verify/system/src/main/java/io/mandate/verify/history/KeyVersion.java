@@ -1,4 +1,4 @@
-package io.mandate.verify.faults;
+package io.mandate.verify.history;
 
 /**
  * The state of a key in an answer. Keys and values of a history are numbers, so that millions of operations fit in

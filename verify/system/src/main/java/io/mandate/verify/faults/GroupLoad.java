@@ -1,0 +1,165 @@
+package io.mandate.verify.faults;
+
+import io.grpc.Channel;
+import io.mandate.etcdapi.CompactionRequest;
+import io.mandate.etcdapi.KVGrpc;
+import io.mandate.etcdapi.RangeRequest;
+import io.mandate.etcdapi.RangeResponse;
+import io.mandate.verify.history.ClientOperation;
+import io.mandate.verify.history.History;
+import io.mandate.verify.history.KeyVersion;
+import io.mandate.verify.history.LogEntry;
+import io.mandate.verify.process.ClusterNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The load on one group, the watch beside it, and the checks at its end. */
+final class GroupLoad implements AutoCloseable {
+    /** An empty store is at revision 1. */
+    private static final long FIRST_REVISION = 2;
+
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(2);
+    private static final long REQUEST_SECONDS_MAX = 20;
+    private static final long PRESENT_REVISION = 0;
+
+    /**
+     * After the run, a second watch reads the whole history again, up to this length: etcd delivers an old history in
+     * rounds, each of which reads all that is left.
+     */
+    private static final long REPEATED_WATCH_REVISIONS_MAX = 150_000;
+
+    private final GroupStore store;
+    private final int keys;
+    private final long seed;
+    private final HistoryWatch live;
+    private final Workload workload;
+    private final List<ClientOperation> operations = new ArrayList<>();
+    private long compacted = FIRST_REVISION - 1;
+
+    GroupLoad(GroupStore store, Workload.Load load, boolean oldReads, long seed) {
+        this.store = store;
+        this.keys = load.keys();
+        this.seed = seed;
+        // Resumes at another node if this one is the first to fail.
+        this.live = HistoryWatch.start(store, store.awaitLeader(), FIRST_REVISION);
+        this.workload = Workload.start(store, load, oldReads, seed);
+    }
+
+    long acknowledged() {
+        return workload.acknowledged();
+    }
+
+    boolean hasAcknowledgedSince(long nanos) {
+        return workload.hasAcknowledgedSince(nanos);
+    }
+
+    int watchStreams() {
+        return live.streams();
+    }
+
+    void compact() {
+        long revision = live.revision();
+        if (revision > compacted) {
+            compacted = revision;
+            kv(store.channel(store.awaitLeader()))
+                    .compact(
+                            CompactionRequest.newBuilder().setRevision(revision).build());
+        }
+    }
+
+    void stop() {
+        operations.addAll(workload.stop());
+    }
+
+    History check(Consumer<String> failures) {
+        long lastRevision = readEveryKey();
+        List<LogEntry> log = live.awaitRevision(lastRevision, CATCH_UP_TIMEOUT);
+        History history = new History(FIRST_REVISION, log, operations);
+        history.violations().forEach(violation -> failures.accept(violation.toString()));
+        checkRepeatedWatch(log, lastRevision, failures);
+        if (!log.isEmpty()) {
+            checkNodes(log, log.get(log.size() - 1).revision(), failures);
+        }
+        return history;
+    }
+
+    /** A checker that has no log notices a lost write only by a later read. Returns the revision of that read. */
+    private long readEveryKey() {
+        Channel leader = store.channel(store.awaitLeader());
+        long callNanos = System.nanoTime();
+        RangeResponse all = range(leader, PRESENT_REVISION);
+        long returnNanos = System.nanoTime();
+        long revision = all.getHeader().getRevision();
+        Map<Integer, KeyVersion> found = stateOf(all);
+        for (int key = 0; key < keys; key++) {
+            operations.add(new ClientOperation.Read(
+                    key, revision, found.getOrDefault(key, KeyVersion.ABSENT), callNanos, returnNanos));
+        }
+        return revision;
+    }
+
+    private void checkRepeatedWatch(List<LogEntry> log, long lastRevision, Consumer<String> failures) {
+        if (lastRevision > REPEATED_WATCH_REVISIONS_MAX) {
+            return;
+        }
+        try (HistoryWatch again = HistoryWatch.start(store, Math.floorMod(seed, store.size()), compacted + 1)) {
+            List<LogEntry> repeated = again.awaitRevision(lastRevision, CATCH_UP_TIMEOUT);
+            List<LogEntry> kept =
+                    log.stream().filter(entry -> entry.revision() > compacted).toList();
+            int compared = Math.min(kept.size(), repeated.size());
+            if (!kept.subList(0, compared).equals(repeated.subList(0, compared))) {
+                failures.accept(
+                        "WATCH_DIFFERS: the watch during the load and the one after it report different histories");
+            }
+        }
+    }
+
+    /** Checks that every node has the state that follows from the log, and that all hashes are equal. */
+    private void checkNodes(List<LogEntry> log, long revision, Consumer<String> failures) {
+        Map<Integer, KeyVersion> expected = new HashMap<>();
+        log.forEach(entry -> expected.put(entry.key(), entry.state()));
+        for (ClusterNode node : store.cluster().nodes()) {
+            // A linearizable read: the node has applied the revision before it answers.
+            Map<Integer, KeyVersion> actual = stateOf(range(store.channel(node), revision));
+            if (!actual.equals(expected)) {
+                failures.accept("STATE_DIFFERS: " + node + " at revision " + revision + " holds " + actual.size()
+                        + " keys, log says " + expected.size());
+            }
+        }
+        Set<Integer> hashes = Replicas.hashes(store, revision);
+        if (hashes.size() != 1) {
+            failures.accept("HASH_DIFFERS: " + hashes + " at revision " + revision);
+        }
+    }
+
+    private static RangeResponse range(Channel channel, long revision) {
+        return kv(channel)
+                .range(RangeRequest.newBuilder()
+                        .setKey(HistoryKeys.PREFIX)
+                        .setRangeEnd(HistoryKeys.PREFIX_END)
+                        .setRevision(revision)
+                        .build());
+    }
+
+    private static KVGrpc.KVBlockingStub kv(Channel channel) {
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(REQUEST_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    private static Map<Integer, KeyVersion> stateOf(RangeResponse all) {
+        Map<Integer, KeyVersion> state = new HashMap<>();
+        all.getKvsList().forEach(kv -> state.put(HistoryKeys.parseKey(kv.getKey()), HistoryKeys.parse(kv)));
+        return state;
+    }
+
+    @Override
+    public void close() {
+        workload.close();
+        live.close();
+    }
+}
