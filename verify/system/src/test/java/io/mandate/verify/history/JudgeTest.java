@@ -41,7 +41,7 @@ class JudgeTest {
             STALE_READ | put 20 30 0 11 applied 3;event 0 11 3 2 2;cas 40 50 0 12 3 refused 2 10 2 2 1
             WRONG_READ | read 20 30 0 2 99 2 2 1
             WRONG_READ | read 20 30 0 2 0 0 0 0
-            APPLIED_AGAINST_COMPARE | cas 20 30 0 11 2 applied 3;cas 20 30 0 12 2 applied 4;event 0 11 3 2 2;event 0 12 4 2 3
+            AGAINST_COMPARE | cas 20 30 0 11 2 applied 3;cas 20 30 0 12 2 applied 4;event 0 11 3 2 2;event 0 12 4 2 3
             APPLIED_AGAINST_COMPARE | cas 20 21 0 11 0 unknown;event 0 11 3 2 2;read 30 40 0 3 11 3 2 2
             REFUSED_AGAINST_COMPARE | cas 20 30 0 11 2 refused 2 10 2 2 1
             REFUSED_BUT_APPLIED | cas 20 30 0 11 0 refused 2 10 2 2 1;event 0 11 3 2 2;read 40 50 0 3 11 3 2 2
