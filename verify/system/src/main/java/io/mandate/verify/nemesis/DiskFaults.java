@@ -12,7 +12,7 @@ final class DiskFaults {
     private static final Duration THAWED = Duration.ofMillis(20);
 
     /** How long a fault may last beyond its time, until the node has met it. */
-    private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(15);
+    static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(15);
 
     /** A node that ends because of its disk does so soon. */
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);

@@ -5,28 +5,32 @@ import java.util.function.BooleanSupplier;
 
 /** A short fault that comes again and again, on a thread of its own. It has fired if one of its turns has. */
 final class Repeated implements Fault.Injected {
-    private final CompletableFuture<Boolean> fired;
+    private final CompletableFuture<Void> turns;
+    private volatile boolean fired;
     private volatile boolean healed;
 
     Repeated(Testbed testbed, BooleanSupplier turn) {
-        this.fired = CompletableFuture.supplyAsync(
+        this.turns = CompletableFuture.runAsync(
                 () -> {
-                    boolean any = false;
                     while (!healed) {
-                        any |= turn.getAsBoolean();
+                        if (turn.getAsBoolean()) {
+                            fired = true;
+                        }
                     }
-                    return any;
                 },
                 task -> new Thread(task, "repeated-fault").start());
         testbed.atClose(() -> {
             healed = true;
-            fired.exceptionally(failure -> false).join();
+            turns.handle((ended, failure) -> true).join();
         });
     }
 
+    /** A node that was cut off has had nothing to write until now. */
     @Override
     public boolean heal() {
+        Waits.until(DiskFaults.NOTICE_TIMEOUT, () -> fired || turns.isDone());
         healed = true;
-        return fired.join();
+        turns.join();
+        return fired;
     }
 }
