@@ -1,8 +1,6 @@
 package io.mandate.tls;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyStore;
@@ -11,39 +9,21 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
+import java.time.InstantSource;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Makes the JVM's key and trust managers of texts in PEM (RFC 7468). Thread-safe. */
 public final class Pem {
     private static final char[] NO_PASSWORD = new char[0];
 
-    /** A text may have other blocks too, such as the private key. */
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
-
     private Pem() {}
 
-    /** The certificates in a text, in their order: one or more. */
+    /** The certificates in a text, in their order: one or more. A block that cannot be read is refused. */
     public static List<X509Certificate> certificates(String text) throws GeneralSecurityException {
-        CertificateFactory factory = CertificateFactory.getInstance("X.509");
-        List<X509Certificate> found = new ArrayList<>();
-        for (Matcher block = CERTIFICATE.matcher(text); block.find(); ) {
-            byte[] bytes = block.group().getBytes(StandardCharsets.US_ASCII);
-            found.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(bytes)));
-        }
-        if (found.isEmpty()) {
-            throw new GeneralSecurityException(
-                    "there is no certificate in the text; it begins with '-----BEGIN CERTIFICATE-----'");
-        }
-        return found;
+        return CertificateBlocks.parse(text);
     }
 
     /**
@@ -52,8 +32,8 @@ public final class Pem {
      * @throws GeneralSecurityException also if the key is not that of the certificate
      */
     public static KeyManagerFactory keys(String chain, String key) throws GeneralSecurityException {
-        PrivateKey parsed = PrivateKeys.parse(key);
         List<X509Certificate> certificates = certificates(chain);
+        PrivateKey parsed = PrivateKeys.parseFor(certificates.get(0).getPublicKey(), key);
         if (!arePair(parsed, certificates.get(0).getPublicKey())) {
             throw new GeneralSecurityException("the private key is not that of the first certificate");
         }
@@ -89,19 +69,13 @@ public final class Pem {
         }
     }
 
-    /** Trusts what the authorities in a text have signed, and nothing else. */
+    /** Trusts what the authorities in a text have signed while they are valid, and nothing else. */
     public static X509ExtendedTrustManager trust(String authorities) throws GeneralSecurityException {
-        KeyStore store = emptyStore();
-        for (Certificate certificate : certificates(authorities)) {
-            store.setCertificateEntry("authority-" + store.size(), certificate);
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        return (X509ExtendedTrustManager) trust.getTrustManagers()[0];
+        return new Authorities(certificates(authorities), InstantSource.system());
     }
 
     /** Stays in memory, so PKCS #12 would derive a key from the empty password for nothing, which takes long. */
-    private static KeyStore emptyStore() throws GeneralSecurityException {
+    static KeyStore emptyStore() throws GeneralSecurityException {
         try {
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);

@@ -1,11 +1,7 @@
 package io.mandate.tls;
 
-import java.io.IOException;
-import java.io.InputStream;
+import io.mandate.text.TextFile;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManagerFactory;
@@ -18,7 +14,10 @@ public final class PemFiles {
     /** A list of some hundred thousand revoked certificates. */
     private static final int BYTES_MAX = 16 << 20;
 
-    /** Makes something of a file's content, in which each character is one byte. */
+    /** What UTF-16 adds to a text in ASCII: zero bytes, and a byte order mark. */
+    private static final String TRACES_OF_UTF_16 = "\\x00|\\xFF\\xFE|\\xFE\\xFF";
+
+    /** Makes something of a file's content. */
     public interface Parser<T> {
         T parse(String content) throws GeneralSecurityException;
     }
@@ -27,8 +26,8 @@ public final class PemFiles {
 
     /** See {@link Pem#keys}. */
     public static KeyManagerFactory keys(Path chain, Path key) {
-        String certificates = content(chain);
-        String privateKey = content(key);
+        String certificates = text(chain, content(chain));
+        String privateKey = text(key, content(key));
         try {
             return Pem.keys(certificates, privateKey);
         } catch (GeneralSecurityException | IllegalArgumentException unusable) {
@@ -38,9 +37,23 @@ public final class PemFiles {
         }
     }
 
-    /** Reads and parses a file. */
+    /** Reads and parses a text in PEM. */
     public static <T> T read(Path file, Parser<T> parser) {
+        return parse(file, text(file, content(file)), parser);
+    }
+
+    /** Reads and parses a file that is in PEM or in DER. Of DER, each character is one byte. */
+    public static <T> T readPemOrDer(Path file, Parser<T> parser) {
         String content = content(file);
+        return parse(file, isDer(content) ? content : text(file, content), parser);
+    }
+
+    /** Reads and parses a file that is no text, such as a secret for HMAC. Each character is one byte. */
+    public static <T> T readBytes(Path file, Parser<T> parser) {
+        return parse(file, content(file), parser);
+    }
+
+    private static <T> T parse(Path file, String content, Parser<T> parser) {
         try {
             return parser.parse(content);
         } catch (GeneralSecurityException | IllegalArgumentException unusable) {
@@ -48,20 +61,27 @@ public final class PemFiles {
         }
     }
 
-    static String content(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX) {
-                throw new IllegalArgumentException(
-                        file + " has more than " + BYTES_MAX + " bytes: is it the right file?");
-            }
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        } catch (NoSuchFileException missing) {
-            throw new IllegalArgumentException(file + " cannot be read: there is no such file", missing);
-        } catch (AccessDeniedException denied) {
-            throw new IllegalArgumentException(file + " cannot be read: permission denied", denied);
-        } catch (IOException failed) {
-            throw new IllegalArgumentException(file + " cannot be read: " + failed.getMessage(), failed);
+    /** A sequence of 128 bytes or more; no text has such a second byte after a digit. */
+    private static boolean isDer(String content) {
+        return content.length() > 1
+                && content.charAt(0) == Der.SEQUENCE_TAG
+                && content.charAt(1) > 0x80
+                && content.charAt(1) <= 0x84;
+    }
+
+    private static String text(Path file, String content) {
+        if (isDer(content)) {
+            throw new IllegalArgumentException(file + " is binary (DER or PKCS #12), not PEM: convert it with"
+                    + " 'openssl x509 -inform der', 'openssl pkey -inform der' or 'openssl pkcs12 -noenc'");
         }
+        // In a bundle that was joined of UTF-8 and UTF-16, either encoding would hide the other's blocks.
+        String uniform = content.contains("-----BEGIN ") ? content.replaceAll(TRACES_OF_UTF_16, "") : content;
+        return TextFile.of(file.toString(), uniform.getBytes(StandardCharsets.ISO_8859_1))
+                .lenientText();
+    }
+
+    /** Each character is one byte. */
+    static String content(Path file) {
+        return new String(TextFile.bytes(file, BYTES_MAX), StandardCharsets.ISO_8859_1);
     }
 }

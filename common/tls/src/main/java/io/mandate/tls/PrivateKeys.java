@@ -1,5 +1,7 @@
 package io.mandate.tls;
 
+import static io.mandate.tls.Der.next;
+
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
@@ -8,6 +10,8 @@ import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPrivateKeySpec;
@@ -18,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Private keys in PEM. The JVM reads PKCS #8 (RFC 5208) only, but the tools that set up clusters write PKCS #1 (RFC
@@ -32,12 +37,28 @@ public final class PrivateKeys {
 
     private static final byte OID_TAG = 0x06;
 
+    /** The place of the order among explicit parameters (SEC 1, section C.2). */
+    private static final int ORDER_FIELD = 4;
+
     private PrivateKeys() {}
 
     /** The first private key in a text, which has no password. */
     public static PrivateKey parse(String pem) throws GeneralSecurityException {
+        return parse(pem, null);
+    }
+
+    /** As {@link #parse(String)}, with the curve of the public key for a key that names none. */
+    public static PrivateKey parseFor(PublicKey known, String pem) throws GeneralSecurityException {
+        return parse(pem, known instanceof ECPublicKey point ? point.getParams() : null);
+    }
+
+    static PrivateKey parse(String pem, @Nullable ECParameterSpec certified) throws GeneralSecurityException {
         Matcher block = PEM.matcher(pem);
         if (!block.find()) {
+            if (pem.contains("PRIVATE KEY-") && !pem.contains("ENCRYPTED") && !pem.contains("OPENSSH")) {
+                throw new GeneralSecurityException("the private key is cut off, damaged, or not for RSA, EC or EdDSA:"
+                        + " it needs its lines BEGIN and END, and only Base64 between them");
+            }
             throw new GeneralSecurityException("the text has no private key without a password, which begins with"
                     + " '-----BEGIN PRIVATE KEY-----', 'RSA PRIVATE KEY' or 'EC PRIVATE KEY'");
         }
@@ -45,10 +66,10 @@ public final class PrivateKeys {
             byte[] der = Base64.getMimeDecoder().decode(block.group(2));
             return switch (block.group(1)) {
                 case "RSA " -> rsa(der);
-                case "EC " -> ellipticCurve(der);
+                case "EC " -> ellipticCurve(der, certified);
                 default -> pkcs8(der);
             };
-        } catch (BufferUnderflowException | NegativeArraySizeException cut) {
+        } catch (BufferUnderflowException cut) {
             throw new GeneralSecurityException("the private key is incomplete", cut);
         } catch (IllegalArgumentException | ArithmeticException damaged) {
             throw new GeneralSecurityException("the private key is damaged: " + damaged.getMessage(), damaged);
@@ -56,14 +77,14 @@ public final class PrivateKeys {
     }
 
     private static PrivateKey pkcs8(byte[] der) throws GeneralSecurityException {
-        for (String algorithm : List.of("RSA", "EC")) {
+        for (String algorithm : List.of("RSA", "EC", "EdDSA")) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
             } catch (GeneralSecurityException otherAlgorithm) {
                 // Only a try shows which one it is.
             }
         }
-        return KeyFactory.getInstance("EdDSA").generatePrivate(new PKCS8EncodedKeySpec(der));
+        throw new GeneralSecurityException("the private key is damaged, or not for RSA, EdDSA, or EC on a named curve");
     }
 
     private static PrivateKey rsa(byte[] der) throws GeneralSecurityException {
@@ -81,53 +102,59 @@ public final class PrivateKeys {
                         integer(key)));
     }
 
-    private static PrivateKey ellipticCurve(byte[] der) throws GeneralSecurityException {
+    private static PrivateKey ellipticCurve(byte[] der, @Nullable ECParameterSpec certified)
+            throws GeneralSecurityException {
         ByteBuffer key = ByteBuffer.wrap(next(ByteBuffer.wrap(der)));
         next(key); // The version.
         byte[] secret = next(key);
         return KeyFactory.getInstance("EC")
-                .generatePrivate(new ECPrivateKeySpec(new BigInteger(1, secret), curve(key, secret.length)));
+                .generatePrivate(new ECPrivateKeySpec(new BigInteger(1, secret), curve(key, certified)));
     }
 
-    /**
-     * The curve whose OID follows the secret. A key may also have no parameters, or explicit ones, which the JDK cannot
-     * read. Its curve is then the one of TLS whose order is as long as the secret.
-     */
-    private static ECParameterSpec curve(ByteBuffer key, int secretBytes) throws GeneralSecurityException {
+    /** The curve that follows the secret, as an OID or spelled out. Only a key without one depends on anything else. */
+    private static ECParameterSpec curve(ByteBuffer key, @Nullable ECParameterSpec certified)
+            throws GeneralSecurityException {
         byte[] parameters = key.hasRemaining() && key.get(key.position()) == CURVE_TAG ? next(key) : new byte[0];
-        AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
         try {
-            if (parameters.length > 0 && parameters[0] == OID_TAG) {
-                curve.init(parameters);
-            } else {
-                curve.init(new ECGenParameterSpec("secp" + Math.min(8 * secretBytes, 521) + "r1"));
+            if (parameters.length == 0) {
+                if (certified == null) {
+                    throw new InvalidParameterSpecException("the key names none, and has no public EC key beside it");
+                }
+                return certified;
             }
+            if (parameters[0] != OID_TAG) {
+                return spelledOut(Der.fields(parameters));
+            }
+            AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+            curve.init(parameters);
+            return curve.getParameterSpec(ECParameterSpec.class);
         } catch (IOException | InvalidParameterSpecException unknown) {
             throw new GeneralSecurityException(
                     "the curve of the EC private key is unknown (" + unknown.getMessage()
                             + "): use a key on P-256, P-384 or P-521",
                     unknown);
         }
+    }
+
+    /** The JDK cannot read explicit parameters, but their order tells the curves apart. */
+    private static ECParameterSpec spelledOut(List<byte[]> parameters) throws GeneralSecurityException {
+        for (String name : List.of("secp256r1", "secp384r1", "secp521r1")) {
+            ECParameterSpec curve = named(name);
+            if (parameters.size() > ORDER_FIELD
+                    && curve.getOrder().equals(integer(ByteBuffer.wrap(parameters.get(ORDER_FIELD))))) {
+                return curve;
+            }
+        }
+        throw new InvalidParameterSpecException("it has explicit parameters of another curve");
+    }
+
+    private static ECParameterSpec named(String name) throws GeneralSecurityException {
+        AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+        curve.init(new ECGenParameterSpec(name));
         return curve.getParameterSpec(ECParameterSpec.class);
     }
 
     private static BigInteger integer(ByteBuffer der) {
         return new BigInteger(next(der));
-    }
-
-    /** The content of the next value of DER (X.690): a byte for its type, its length, and the content. */
-    private static byte[] next(ByteBuffer der) {
-        der.get();
-        int length = der.get() & 0xff;
-        if (length > 0x80) {
-            int lengthBytes = length - 0x80;
-            length = 0;
-            for (int i = 0; i < lengthBytes; i++) {
-                length = (length << 8) | (der.get() & 0xff);
-            }
-        }
-        byte[] content = new byte[Math.min(length, der.remaining() + 1)];
-        der.get(content);
-        return content;
     }
 }

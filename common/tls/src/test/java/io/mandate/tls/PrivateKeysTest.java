@@ -49,12 +49,38 @@ class PrivateKeysTest {
         assertThat(key.getS()).isEqualTo(new BigInteger(secret, 16));
     }
 
-    @ParameterizedTest
-    @CsvSource({"32, ''", "48, ''", "32, a0053003020101"})
-    void aKeyThatNamesNoCurveHasTheOneOfItsLength(int secretBytes, String parameters) throws GeneralSecurityException {
-        ECPrivateKey key = (ECPrivateKey) PrivateKeys.parse(sec1("01".repeat(secretBytes), parameters));
+    @Test
+    void theCurveIsNotGuessedFromTheLength() {
+        assertThatThrownBy(() -> PrivateKeys.parse(sec1("01".repeat(32), "")))
+                .isInstanceOf(GeneralSecurityException.class)
+                .hasMessageContainingAll("curve", "the key names none");
+    }
 
-        assertThat(key.getParams().getOrder().bitLength()).isEqualTo(8 * secretBytes);
+    @Test
+    void aKeyThatNamesNoCurveHasThatOfItsCertificate() throws GeneralSecurityException {
+        ECPrivateKey key = (ECPrivateKey) PrivateKeys.parse(sec1("01".repeat(31), ""), p256());
+
+        assertThat(key.getParams().getOrder()).isEqualTo(p256().getOrder());
+    }
+
+    @Test
+    void explicitParametersAreRead() throws GeneralSecurityException {
+        String beforeOrder = der("02", "01") + der("30", "") + der("30", "") + der("04", "");
+        String ofP256 = der(
+                "a0", der("30", beforeOrder + der("02", "00" + p256().getOrder().toString(16))));
+        String ofAnother = der("a0", der("30", beforeOrder + der("02", "7f".repeat(32))));
+
+        ECPrivateKey key = (ECPrivateKey) PrivateKeys.parse(sec1("01".repeat(31), ofP256));
+
+        assertThat(key.getParams().getOrder()).isEqualTo(p256().getOrder());
+        assertThatThrownBy(() -> PrivateKeys.parse(sec1("01".repeat(32), ofAnother)))
+                .hasMessageContaining("explicit parameters of another curve");
+    }
+
+    private static ECParameterSpec p256() throws GeneralSecurityException {
+        AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
+        curve.init(new ECGenParameterSpec("secp256r1"));
+        return curve.getParameterSpec(ECParameterSpec.class);
     }
 
     @Test

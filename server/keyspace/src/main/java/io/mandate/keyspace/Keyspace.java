@@ -68,7 +68,7 @@ public final class Keyspace {
         return new Keyspace(reader.finish(), false);
     }
 
-    private Keyspace(State state, boolean released) {
+    Keyspace(State state, boolean released) {
         this.released = released;
         this.state = state;
         this.applier = new Applier(state);

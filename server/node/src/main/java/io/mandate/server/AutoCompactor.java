@@ -3,6 +3,7 @@ package io.mandate.server;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Request;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.Replica;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +46,7 @@ final class AutoCompactor {
             if (failure == null) {
                 LOG.info("auto-compaction revision={}", revision);
             } else {
-                LOG.warn("auto-compaction-failed revision={} cause=\"{}\"", revision, failure.getMessage());
+                LOG.warn("auto-compaction-failed revision={} cause={}", revision, Quoted.of(failure.getMessage()));
             }
         });
     }

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.host.RaftHost;
 import io.mandate.server.tls.PortTls;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param token distinguishes clusters with the same addresses
  */
 public record InitialCluster(String name, Map<String, URI> peerUrls, String token) {
+    private static final String OF_CLUSTER = " of cluster ";
+
     public InitialCluster {
         peerUrls = Map.copyOf(peerUrls);
         if (!peerUrls.containsKey(name)) {
@@ -35,6 +39,13 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
             throw new IllegalArgumentException(
                     "the initial cluster " + peerUrls + " must have one scheme: http or https");
         }
+    }
+
+    /** The token with which the member of this name has begun a data directory; empty if it has not. */
+    public static Optional<String> storedToken(Path dataDirectory, String name) {
+        return RaftHost.ownerOf(dataDirectory)
+                .filter(owner -> owner.startsWith(name + OF_CLUSTER))
+                .map(owner -> owner.substring(name.length() + OF_CLUSTER.length()));
     }
 
     URI ownUrl() {
@@ -77,7 +88,7 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
     ReplicaOptions running(NodeOptions options, @Nullable PortTls tls) {
         URI listen = options.listenPeerUrl();
         return place(
-                new InetSocketAddress(listen.getHost(), listen.getPort()),
+                new InetSocketAddress(Urls.host(listen), Urls.port(listen)),
                 options.dataDirectory(),
                 options.joinExisting(),
                 options.raft(),
@@ -91,7 +102,7 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
             RaftSettings settings,
             @Nullable PortTls tls) {
         return new ReplicaOptions(
-                name + " of cluster " + token,
+                name + OF_CLUSTER + token,
                 ClusterIds.clusterId(peerUrls.values(), token),
                 ClusterIds.memberId(ownUrl(), token),
                 peerUrls.values().stream()
@@ -105,6 +116,6 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
     }
 
     private static InetSocketAddress unresolved(URI url) {
-        return InetSocketAddress.createUnresolved(url.getHost(), url.getPort());
+        return InetSocketAddress.createUnresolved(Urls.host(url), Urls.port(url));
     }
 }

@@ -19,6 +19,7 @@ import io.mandate.server.memory.Allowance;
 import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.memory.Share;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.metrics.EtcdMetrics;
@@ -128,7 +129,7 @@ public final class Node implements AutoCloseable {
                 host.replicas(),
                 metrics,
                 api.messageBytesMax(),
-                EtcdApiOptions.ETCD_VERSION,
+                EtcdApiOptions.REPORTED_VERSION,
                 version(),
                 options.corsOrigins(),
                 refusals,
@@ -277,7 +278,7 @@ public final class Node implements AutoCloseable {
                         published.complete(null);
                         return;
                     }
-                    LOG.info("not-ready-yet group={} cause=\"{}\"", replica.group(), failure.getMessage());
+                    LOG.info("not-ready-yet group={} cause={}", replica.group(), Quoted.of(failure.getMessage()));
                     try {
                         scheduler.schedule(
                                 () -> publish(replica, published), PUBLISH_RETRY_MILLIS, TimeUnit.MILLISECONDS);

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param forceNewCluster whether the node becomes the only member of a new cluster, with the data that it has
  * @param initialClusterWait how long a new cluster waits for all nodes of {@code initialCluster}, before a majority of
  *     them begins it; by default not at all
+ * @param listenMetricsUrls these serve only {@code /metrics} and the health checks; with https, by {@code clientTls}
  */
 public record NodeOptions(
         String name,
@@ -54,7 +55,8 @@ public record NodeOptions(
         Set<String> corsOrigins,
         @Nullable BackupSchedule backups,
         boolean forceNewCluster,
-        Duration initialClusterWait)
+        Duration initialClusterWait,
+        List<URI> listenMetricsUrls)
         implements NodeOptionsForwards {
     private static final Duration INITIAL_CLUSTER_WAIT_MAX = Duration.ofDays(365);
 
@@ -63,10 +65,15 @@ public record NodeOptions(
         listenClientUrls = List.copyOf(listenClientUrls);
         advertiseClientUrls = List.copyOf(advertiseClientUrls);
         initialCluster = Map.copyOf(initialCluster);
+        listenMetricsUrls = List.copyOf(listenMetricsUrls);
+        listenMetricsUrls.forEach(url -> requireAddressOrFile("listen metrics URL", url));
+        if (listenMetricsUrls.stream().anyMatch(NodeOptions::isEncrypted)) {
+            requireTlsIfEncrypted(listenMetricsUrls, clientTls, "--");
+        }
         requireDirectory(dataDirectory);
         URI ownPeerUrl = new InitialCluster(name, initialCluster, clusterToken).ownUrl();
-        listenClientUrls.forEach(url -> requireAddress("listen client URL", url));
-        advertiseClientUrls.forEach(url -> requireAddress("advertised client URL", url));
+        listenClientUrls.forEach(url -> requireAddressOrFile("listen client URL", url));
+        advertiseClientUrls.forEach(url -> requireAddressOrFile("advertised client URL", url));
         requireAddress("listen peer URL", listenPeerUrl);
         initialCluster.values().forEach(url -> requireAddress("peer URL", url));
         if (api.quotaBytes() < raft.groups()) {
@@ -130,7 +137,8 @@ public record NodeOptions(
                 corsOrigins,
                 backups,
                 forceNewCluster,
-                Duration.ZERO);
+                Duration.ZERO,
+                List.of());
     }
 
     InitialCluster cluster() {
@@ -138,7 +146,7 @@ public record NodeOptions(
     }
 
     static boolean isEncrypted(URI url) {
-        return "https".equals(url.getScheme());
+        return "https".equals(url.getScheme()) || "unixs".equals(url.getScheme());
     }
 
     /** etcd only warns of certificates that no URL uses, and then serves everybody in plain text. */
@@ -163,11 +171,17 @@ public record NodeOptions(
         }
     }
 
+    private static void requireAddressOrFile(String name, URI url) {
+        if (!Urls.isUnix(url)) {
+            requireAddress(name, url);
+        }
+    }
+
     private static void requireAddress(String name, URI url) {
-        if (!("http".equals(url.getScheme()) || isEncrypted(url))
-                || url.getHost() == null
-                || url.getPort() < 1
-                || url.getPort() > 65_535) {
+        if (!("http".equals(url.getScheme()) || "https".equals(url.getScheme()))
+                || Urls.host(url).isEmpty()
+                || Urls.port(url) < 1
+                || Urls.port(url) > 65_535) {
             throw new IllegalArgumentException(
                     name + " " + url + " is not of the form http://host:port with a port between 1 and 65535");
         }
@@ -184,6 +198,7 @@ public record NodeOptions(
         private final Path dataDirectory;
         private List<URI> listenClientUrls = List.of(URI.create("http://localhost:2379"));
         private List<URI> advertiseClientUrls = List.of();
+        private List<URI> listenMetricsUrls = List.of();
         private URI listenPeerUrl = URI.create("http://localhost:2380");
         private Map<String, URI> initialCluster = Map.of();
         private boolean joinExisting;
@@ -218,6 +233,12 @@ public record NodeOptions(
         /** The URLs that clients connect to; by default the listen URLs. */
         public Builder advertiseClientUrls(List<URI> advertiseClientUrls) {
             this.advertiseClientUrls = advertiseClientUrls;
+            return this;
+        }
+
+        /** URLs for monitoring, which serve no data; by default none. */
+        public Builder listenMetricsUrls(List<URI> listenMetricsUrls) {
+            this.listenMetricsUrls = listenMetricsUrls;
             return this;
         }
 
@@ -322,7 +343,8 @@ public record NodeOptions(
                     corsOrigins,
                     backups,
                     forceNewCluster,
-                    initialClusterWait);
+                    initialClusterWait,
+                    listenMetricsUrls);
         }
     }
 }

@@ -7,7 +7,6 @@ import io.mandate.server.tls.PortTls;
 import io.mandate.server.tls.TlsOptions;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.util.HashSet;
@@ -53,21 +52,30 @@ final class NodeTls {
                 "client",
                 options.clientTls(),
                 Stream.concat(options.listenClientUrls().stream(), options.advertiseClientUrls().stream()));
+        if (tls != null) {
+            options.listenClientUrls().stream()
+                    .filter(url -> !NodeOptions.isEncrypted(url))
+                    .forEach(url ->
+                            LOG.warn("plain-url-beside-tls url={} effect=\"clients need no certificate there\"", url));
+        }
+        return Stream.concat(
+                        addresses(options.listenClientUrls(), tls),
+                        addresses(options.listenMetricsUrls(), tls).map(ClientPort.Address::forMonitoring))
+                .toList();
+    }
+
+    private static Stream<ClientPort.Address> addresses(List<URI> urls, @Nullable PortTls tls) {
         Map<SocketAddress, Set<Boolean>> encrypted = new LinkedHashMap<>();
-        for (URI url : options.listenClientUrls()) {
-            if (tls != null && !NodeOptions.isEncrypted(url)) {
-                LOG.warn("plain-url-beside-tls url={} effect=\"clients need no certificate there\"", url);
-            }
+        for (URI url : urls) {
             encrypted
-                    .computeIfAbsent(new InetSocketAddress(url.getHost(), url.getPort()), socket -> new HashSet<>())
+                    .computeIfAbsent(Urls.socket(url), socket -> new HashSet<>())
                     .add(NodeOptions.isEncrypted(url));
         }
         return encrypted.entrySet().stream()
                 .map(socket -> new ClientPort.Address(
                         socket.getKey(),
                         socket.getValue().contains(false),
-                        socket.getValue().contains(true) ? tls : null))
-                .toList();
+                        socket.getValue().contains(true) ? tls : null));
     }
 
     private @Nullable PortTls open(String port, @Nullable TlsOptions settings, Stream<URI> urls) throws IOException {
@@ -78,7 +86,9 @@ final class NodeTls {
                 port,
                 settings,
                 options.dataDirectory(),
-                urls.map(URI::getHost).distinct().toList()));
+                urls.map(url -> Urls.isUnix(url) ? "localhost" : Urls.host(url))
+                        .distinct()
+                        .toList()));
         reloads.scheduleWithFixedDelay(tls::reload, RELOAD_SECONDS, RELOAD_SECONDS, TimeUnit.SECONDS);
         metrics.gauge(
                 "mandate_certificate_expiry_timestamp_seconds",

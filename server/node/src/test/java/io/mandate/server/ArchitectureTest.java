@@ -32,7 +32,9 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheApiPackagesUseGrpcAndItsMessages = noClasses()
             .that()
-            .resideOutsideOfPackages("io.mandate.server.etcd..", "io.mandate.server.http..")
+            // etcd's snapshot stores keys and users as the messages of its API.
+            .resideOutsideOfPackages(
+                    "io.mandate.server.etcd..", "io.mandate.server.http..", "io.mandate.server.backup.etcd")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.mandate.etcdapi..", "io.grpc..");

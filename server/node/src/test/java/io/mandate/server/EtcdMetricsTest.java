@@ -94,8 +94,8 @@ class EtcdMetricsTest {
                             "etcd_server_apply_duration_seconds_count{version=\"v3\",op=\"Put\",success=\"true\"} 2",
                             "etcd_server_health_success 1",
                             "etcd_server_health_failures 0",
-                            "etcd_server_version{server_version=\"3.5.30\"} 1",
-                            "etcd_cluster_version{cluster_version=\"3.5\"} 1",
+                            "etcd_server_version{server_version=\"3.7.1\"} 1",
+                            "etcd_cluster_version{cluster_version=\"3.7\"} 1",
                             "# TYPE etcd_server_proposals_applied_total gauge")
                     .anyMatch(line -> line.matches("etcd_disk_wal_fsync_duration_seconds_count [1-9]\\d*"))
                     .anyMatch(line -> line.matches("etcd_server_id\\{server_id=\"[0-9a-f]+\"} 1"));

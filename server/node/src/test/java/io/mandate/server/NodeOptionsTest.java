@@ -26,7 +26,7 @@ class NodeOptionsTest {
                 "http://127.0.0.1:0",
                 "http://127.0.0.1:65536",
                 "127.0.0.1:1",
-                "unix://h:1",
+                "ftp://h:1",
                 "http:///x"
             })
     void aUrlWithoutAnAddressIsRefusedByName(String text) {

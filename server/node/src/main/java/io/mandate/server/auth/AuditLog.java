@@ -3,6 +3,7 @@ package io.mandate.server.auth;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.loop.WorkerPools;
+import io.mandate.server.meter.Quoted;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -99,7 +100,7 @@ public final class AuditLog implements AutoCloseable {
         } catch (IOException failed) {
             dropped.addAndGet(lines.lines().count());
             if (!failing) {
-                LOG.error("audit-log-failed file={} cause=\"{}\"", file, DiskFault.reason(failed));
+                LOG.error("audit-log-failed file={} cause={}", file, Quoted.of(DiskFault.reason(failed)));
             }
             failing = true;
         }

@@ -48,17 +48,21 @@ final class JwtKeys {
         boolean symmetric = method.startsWith("HS");
         Path privateKey = options.privateKey();
         Optional.ofNullable(privateKey).ifPresent(PrivateFiles::checkKey);
+        Path publicFile = symmetric ? null : options.publicKey();
+        PublicKey known =
+                publicFile == null ? null : PemFiles.read(publicFile, text -> publicKey(text, options.method()));
         this.signing = privateKey == null
                 ? null
-                : PemFiles.read(
-                        privateKey,
-                        text -> symmetric
-                                ? new HmacKey(text.getBytes(StandardCharsets.ISO_8859_1))
-                                : PrivateKeys.parse(text));
+                : symmetric
+                        ? PemFiles.readBytes(
+                                privateKey, bytes -> new HmacKey(bytes.getBytes(StandardCharsets.ISO_8859_1)))
+                        : PemFiles.read(
+                                privateKey,
+                                text -> known == null ? PrivateKeys.parse(text) : PrivateKeys.parseFor(known, text));
         if (symmetric && signing != null) {
             this.verifying = signing;
-        } else if (!symmetric && options.publicKey() != null) {
-            this.verifying = PemFiles.read(options.publicKey(), text -> publicKey(text, options.method()));
+        } else if (known != null) {
+            this.verifying = known;
         } else {
             throw new IllegalArgumentException(
                     "sign-method " + method + " needs " + (symmetric ? "priv-key" : "pub-key"));

@@ -4,6 +4,7 @@ import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
+import io.mandate.server.backup.etcd.EtcdSnapshot;
 import io.mandate.server.files.Sha256;
 import io.mandate.server.migration.BareSnapshot;
 import io.mandate.server.raft.RaftSettings;
@@ -24,7 +25,7 @@ import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 
 /**
- * The file of a {@link Backup} or a {@link BareSnapshot}, whose digest is right.
+ * The file of a {@link Backup}, a {@link BareSnapshot} or an {@link EtcdSnapshot}, whose digest is right.
  *
  * @param clusterId 0 if the file does not say
  * @param taken {@link Instant#EPOCH} if the file does not say
@@ -50,10 +51,13 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
             if (magic == BareSnapshot.MAGIC) {
                 return new BackupFile(file, 0, Instant.EPOCH, 1, verifiedDigest(file, progress));
             }
+            if (magic != Backup.MAGIC && EtcdSnapshot.isOne(file)) {
+                EtcdSnapshot.requireWhole(file);
+                return new BackupFile(file, 0, Instant.EPOCH, 1, verifiedDigest(file, progress));
+            }
             if (magic != Backup.MAGIC) {
-                throw new IOException(
-                        file + " is no snapshot of Mandate. If it is one of etcd, restore it with etcdutl,"
-                                + " start that etcd, and use 'mandate copy'");
+                throw new IOException(file + " is no snapshot of Mandate or of etcd. Use the file of"
+                        + " 'mandate snapshot save' or 'etcdctl snapshot save', and unpack it if it is compressed");
             }
             String digest = verifiedDigest(file, progress);
             int version = in.readInt();
@@ -100,6 +104,19 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
         }
     }
 
+    /** Whether etcd has written the file. */
+    public boolean isOfEtcd() throws IOException {
+        try (DataInputStream in = stream(file)) {
+            long magic = in.readLong();
+            return magic != Backup.MAGIC && magic != BareSnapshot.MAGIC;
+        }
+    }
+
+    /** How many members etcd's cluster had; 0 for a file of Mandate. */
+    public int membersOfEtcd() throws IOException {
+        return isOfEtcd() ? EtcdSnapshot.members(file) : 0;
+    }
+
     /** When the backup was taken, for people. */
     public String takenText() {
         return taken.equals(Instant.EPOCH) ? "unknown" : taken.toString();
@@ -138,8 +155,13 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
     void forEachGroup(LongConsumer progress, ObjIntConsumer<Keyspace> action) throws IOException {
         long read = HEADER_BYTES;
         try (DataInputStream in = stream(file)) {
-            if (in.readLong() == BareSnapshot.MAGIC) {
+            long magic = in.readLong();
+            if (magic == BareSnapshot.MAGIC) {
                 action.accept(BareSnapshot.read(file, Files.size(file) - Sha256.BYTES, progress), 0);
+                return;
+            }
+            if (magic != Backup.MAGIC) {
+                action.accept(EtcdSnapshot.read(file, progress), 0);
                 return;
             }
             in.skipNBytes(HEADER_BYTES - Long.BYTES);

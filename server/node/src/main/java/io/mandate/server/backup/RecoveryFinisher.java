@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RevisionClock;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.Replica;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -74,7 +75,7 @@ public final class RecoveryFinisher {
                 return;
             }
             if (retries == 0) {
-                LOG.error("recovery-waits cause=\"{}\"", objection.get());
+                LOG.error("recovery-waits cause={}", Quoted.of(objection.get()));
             }
             afterMillis.apply(CLOCK_RETRY_MILLIS).execute(() -> attempt(0, (retries + 1) % RETRIES_PER_LINE, finished));
         }

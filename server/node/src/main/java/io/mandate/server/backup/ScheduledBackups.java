@@ -4,6 +4,7 @@ import io.mandate.keyspace.api.AuthState;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.meter.Labels;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicationException;
@@ -91,9 +92,9 @@ public final class ScheduledBackups implements AutoCloseable {
             if (!thread.isShutdown()) {
                 failures.increment();
                 LOG.error(
-                        "scheduled-backup-failed directory={} cause=\"{}\"",
+                        "scheduled-backup-failed directory={} cause={}",
                         schedule.directory(),
-                        DiskFault.reason(ReplicationException.causeOf(failed)));
+                        Quoted.of(DiskFault.reason(ReplicationException.causeOf(failed))));
             }
         }
         runAfter(saved ? schedule.interval() : RETRY);

@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Comparison;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.StateMachineListener;
 import java.time.Duration;
@@ -186,7 +187,7 @@ final class ReplicaComparison implements StateMachineListener {
                     + hashes + "). Check this machine's memory and disk, and start the node again: the other members"
                     + " then repair it");
         } else if (hashes.isUnanimous()) {
-            LOG.debug("replicas-equal group={} hashes=\"{}\"", group, hashes);
+            LOG.debug("replicas-equal group={} hashes={}", group, Quoted.of(hashes));
             replica.keyspace().alarms().stream()
                     .filter(alarm -> alarm.kind() == Alarm.Kind.DIVERGED)
                     .forEach(alarm -> propose(new Command.SetAlarm(alarm, false)));
@@ -210,14 +211,15 @@ final class ReplicaComparison implements StateMachineListener {
         Command command = new Command.SetAlarm(alarm, true);
         if (comparison.concluded.add(command)) {
             LOG.error(
-                    "replicas-differ group={} member={} hashes=\"{}\" consequence=\"{}\"",
+                    "replicas-differ group={} member={} hashes={} consequence={}",
                     group,
                     Long.toHexString(alarm.memberId()),
-                    comparison.hashes,
-                    alarm.kind() == Alarm.Kind.DIVERGED
-                            ? "the member stops, and is repaired at its next start"
-                            : "no majority agrees, so writes are refused: restore a backup, or keep the right member"
-                                    + " with --force-new-cluster");
+                    Quoted.of(comparison.hashes),
+                    Quoted.of(
+                            alarm.kind() == Alarm.Kind.DIVERGED
+                                    ? "the member stops, and is repaired at its next start"
+                                    : "no majority agrees, so writes are refused: restore a backup, or keep the right"
+                                            + " member with --force-new-cluster"));
             propose(command);
         }
     }

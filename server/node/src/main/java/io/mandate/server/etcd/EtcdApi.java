@@ -204,7 +204,8 @@ public final class EtcdApi implements AutoCloseable {
                                 largeReads,
                                 renewals),
                         new ClusterService(replicas.get(0), members, access, headers),
-                        new MaintenanceService(replica, replicas, members, access, headers, largeReads),
+                        new MaintenanceService(
+                                replica, replicas, members, access, headers, largeReads, groupQuotaBytes),
                         new AuthService(replicas, new Writes(replicas.get(0), quotas.get(0)), access, logins, headers),
                         new ElectionService(replica, hub, access, headers, writes, requireLeaderStreams),
                         new LockService(replica, hub, access, headers, writes, requireLeaderStreams),

@@ -14,10 +14,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,9 +60,20 @@ public final class ClientPort implements AutoCloseable {
      *
      * @param plain whether connections without TLS are served
      * @param tls null if connections with TLS are not
+     * @param monitoring whether only metrics and health checks are served
      */
     public record Address(
-            SocketAddress socket, boolean plain, @Nullable PortTls tls) {}
+            SocketAddress socket, boolean plain, @Nullable PortTls tls, boolean monitoring) {
+        /** An address that serves everything. */
+        public Address(SocketAddress socket, boolean plain, @Nullable PortTls tls) {
+            this(socket, plain, tls, false);
+        }
+
+        /** The same address, where no data can be read or written. */
+        public Address forMonitoring() {
+            return new Address(socket, plain, tls, true);
+        }
+    }
 
     /**
      * The services, metrics and versions that the port serves.
@@ -137,8 +150,15 @@ public final class ClientPort implements AutoCloseable {
         ClientPort port = new ClientPort(connections, site, ownLoops);
         for (Address address : addresses) {
             try {
-                port.servers.add(builder(address.socket, content, limits, memory)
-                        .protocolNegotiator(new ProtocolSniffer(address, site, connections))
+                if (address.socket instanceof UnixDomainSocketAddress file) {
+                    SocketFile.deleteIfStale(file);
+                }
+                List<ServerServiceDefinition> services = address.monitoring ? List.of() : content.services();
+                HttpConnection.Site served = address.monitoring
+                        ? forMonitoring(site, new JsonGateway(services, meters, content.messageBytesMax(), memory))
+                        : site;
+                port.servers.add(builder(address.socket, services, content, limits, memory)
+                        .protocolNegotiator(new ProtocolSniffer(address, served, connections))
                         .addStreamTracerFactory(meters)
                         .bossEventLoopGroup(acceptor)
                         .workerEventLoopGroup(workers)
@@ -154,15 +174,33 @@ public final class ClientPort implements AutoCloseable {
         return port;
     }
 
+    private static HttpConnection.Site forMonitoring(HttpConnection.Site site, JsonGateway withoutMethods) {
+        Map<String, Page> pages = new HashMap<>(site.pages());
+        pages.keySet().removeIf(path -> !path.matches("/(metrics|health|livez|readyz)(/.*)?"));
+        return new HttpConnection.Site(
+                pages,
+                withoutMethods,
+                site.origins(),
+                site.limits(),
+                site.unfinished(),
+                site.unaryCalls(),
+                site.refusals());
+    }
+
     private static NettyServerBuilder builder(
-            SocketAddress address, Content content, PortLimits limits, PortMemory memory) {
+            SocketAddress address,
+            List<ServerServiceDefinition> services,
+            Content content,
+            PortLimits limits,
+            PortMemory memory) {
+        boolean isFile = address instanceof UnixDomainSocketAddress;
         return NettyServerBuilder.forAddress(address)
-                .addServices(content.services().stream()
+                .addServices(services.stream()
                         .map(service -> RequestParser.before(service, content.messageBytesMax(), memory))
                         .toList())
                 // A compressed request costs a thousand times what its client has sent.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
-                .channelType(NioServerSocketChannel.class)
+                .channelType(isFile ? NioServerDomainSocketChannel.class : NioServerSocketChannel.class)
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
                 .maxConcurrentCallsPerConnection(limits.streamsPerConnectionMax())
@@ -180,6 +218,7 @@ public final class ClientPort implements AutoCloseable {
         JsonObject version = new JsonObject();
         version.addProperty("etcdserver", content.etcdVersion());
         version.addProperty("etcdcluster", content.etcdVersion().replaceFirst("\\.\\d+$", ".0"));
+        version.addProperty("storage", content.etcdVersion().replaceFirst("\\.\\d+$", ".0"));
         version.addProperty("mandate", content.ownVersion());
         pages.put("/version", Page.of(Page.Response.json(200, version)));
         pages.put("/health", new HealthPage(content.replicas(), content.metrics()));

@@ -1,29 +1,16 @@
 package io.mandate.server.http;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonStreamParser;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * Messages and errors in the JSON of etcd's gateway: the fields' original names, bytes in base64, 64-bit numbers as
@@ -33,13 +20,6 @@ final class GatewayJson {
     /** In the body of one stream. */
     private static final int MESSAGES_MAX = 10_000;
 
-    /** The parser would compute all digits of such a number before it refuses it, for minutes. */
-    private static final Pattern HUGE_NUMBER = Pattern.compile("\\p{Nd}{40}|[eE][-+]?\\p{Nd}{3}");
-
-    /** Begins only where a word does: from each of its letters, the search would take quadratic time. */
-    private static final Pattern EXCEPTION_NAME = Pattern.compile("(?<![\\w.$])[\\w.$]+Exception: ");
-
-    private static final int ERROR_CHARS_MAX = 200;
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
@@ -62,73 +42,22 @@ final class GatewayJson {
             throw RequestParser.tooManyFields(fieldsMax).asRuntimeException();
         }
         List<Message> messages = new ArrayList<>();
-        try {
-            boolean isBlank = body.forEachByte(Character::isWhitespace) < 0;
-            JsonStreamParser objects =
-                    new JsonStreamParser(new InputStreamReader(new ByteBufInputStream(body), StandardCharsets.UTF_8));
-            while (!isBlank && objects.hasNext()) {
-                Message.Builder builder = prototype.newBuilderForType();
-                JsonFormat.parser().merge(nextKnown(objects, prototype.getDescriptorForType()), builder);
-                Message message = builder.build();
-                if (message.getSerializedSize() > messageBytesMax) {
-                    throw tooLarge("grpc: received message larger than max (" + message.getSerializedSize() + " vs. "
-                            + messageBytesMax + ")");
-                }
-                if (messages.size() == MESSAGES_MAX) {
-                    throw tooLarge(
-                            "mandate: more than " + MESSAGES_MAX + " messages in one body: send several requests");
-                }
-                messages.add(message);
+        JsonRequests requests = new JsonRequests(ByteBufUtil.getBytes(body), prototype);
+        for (Message message = requests.next(); message != null; message = requests.next()) {
+            if (message.getSerializedSize() > messageBytesMax) {
+                throw tooLarge("grpc: received message larger than max (" + message.getSerializedSize() + " vs. "
+                        + messageBytesMax + ")");
             }
-            return messages;
-        } catch (JsonParseException | NoSuchElementException malformed) {
-            throw invalid("the body is not JSON");
-        } catch (InvalidProtocolBufferException wrong) {
-            throw invalid("the body is no " + prototype.getDescriptorForType().getName() + ": "
-                    + EXCEPTION_NAME.matcher(String.valueOf(wrong.getMessage())).replaceAll(""));
-        }
-    }
-
-    /** The tree is garbage when the text is parsed again. */
-    private static String nextKnown(JsonStreamParser objects, Descriptor type) {
-        JsonElement object = objects.next();
-        removeUnknownFields(object, type);
-        return object.toString();
-    }
-
-    /**
-     * The parser's own way to ignore them ignores unknown constants too: a misspelt compare would become another one.
-     */
-    private static void removeUnknownFields(JsonElement element, Descriptor type) {
-        if (element instanceof JsonArray array) {
-            array.forEach(each -> removeUnknownFields(each, type));
-        } else if (element instanceof JsonObject object) {
-            for (String name : List.copyOf(object.keySet())) {
-                Optional<FieldDescriptor> field = type.getFields().stream()
-                        .filter(known -> known.getName().equals(name)
-                                || known.getJsonName().equals(name))
-                        .findFirst();
-                if (field.isEmpty()) {
-                    object.remove(name);
-                } else if (field.get().getType() == FieldDescriptor.Type.MESSAGE) {
-                    removeUnknownFields(object.get(name), field.get().getMessageType());
-                } else if (field.get().getType() != FieldDescriptor.Type.BYTES
-                        && field.get().getType() != FieldDescriptor.Type.STRING
-                        && HUGE_NUMBER.matcher(object.get(name).toString()).find()) {
-                    throw invalid("the number in " + name + " is too large");
-                }
+            if (messages.size() == MESSAGES_MAX) {
+                throw tooLarge("mandate: more than " + MESSAGES_MAX + " messages in one body: send several requests");
             }
+            messages.add(message);
         }
+        return messages;
     }
 
     private static StatusRuntimeException tooLarge(String text) {
         return Status.RESOURCE_EXHAUSTED.withDescription(text).asRuntimeException();
-    }
-
-    private static StatusRuntimeException invalid(String text) {
-        return Status.INVALID_ARGUMENT
-                .withDescription("mandate: " + text.substring(0, Math.min(text.length(), ERROR_CHARS_MAX)))
-                .asRuntimeException();
     }
 
     /** Appends a message to a buffer; as a string it would be on the heap several times. */

@@ -23,6 +23,7 @@ public final class GatewayPaths {
     /** The methods by their paths after {@code /v3/}. */
     public static final Map<String, MethodDescriptor<?, ?>> METHODS = Map.ofEntries(
             Map.entry("kv/range", KVGrpc.getRangeMethod()),
+            Map.entry("kv/rangestream", KVGrpc.getRangeStreamMethod()),
             Map.entry("kv/put", KVGrpc.getPutMethod()),
             Map.entry("kv/deleterange", KVGrpc.getDeleteRangeMethod()),
             Map.entry("kv/txn", KVGrpc.getTxnMethod()),

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private static final String METHOD_NOT_ALLOWED = "Method Not Allowed";
 
     private static final String STOPPING = "mandate: this node is stopping: send the request to another one";
+
+    /** A request may name its target by an absolute URI, as to a proxy (RFC 9112 §3.2.2). */
+    private static final Pattern SCHEME_AND_HOST = Pattern.compile("(?i)^https?://[^/?#]*/?");
 
     /** What all connections of a port share. */
     record Site(
@@ -83,6 +87,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                     }
                 },
                 new HttpServerCodec(headerBytesMax, headerBytesMax, headerBytesMax),
+                new BodyLimitText(site.limits.bodyBytesMax()),
                 new HttpObjectAggregator(site.limits.bodyBytesMax()) {
                     @Override
                     protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized)
@@ -164,7 +169,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             exchange.send(malformed(context, request.decoderResult().cause()));
             return;
         }
-        QueryStringDecoder query = new QueryStringDecoder(request.uri());
+        QueryStringDecoder query =
+                new QueryStringDecoder(SCHEME_AND_HOST.matcher(request.uri()).replaceFirst("/"));
         try {
             query.path();
             query.parameters();

@@ -47,9 +47,10 @@ final class HttpExchange {
     private final @Nullable String origin;
     private final Set<String> origins;
     private final boolean fromOtherPage;
-    private final boolean keepAlive;
+    private final boolean knowsChunks;
     private final Runnable next;
-    private boolean chunked;
+    private boolean keepAlive;
+    private boolean streaming;
 
     /**
      * @param origins those whose pages may call, or "*"
@@ -63,6 +64,7 @@ final class HttpExchange {
         this.fromOtherPage = origin != null && !isOwn(origin, request.headers().get(HttpHeaderNames.HOST, ""));
         this.keepAlive =
                 HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
+        this.knowsChunks = request.protocolVersion().compareTo(HttpVersion.HTTP_1_1) >= 0;
         this.next = next;
     }
 
@@ -103,10 +105,12 @@ final class HttpExchange {
 
     /** Sends a part of a stream of JSON; the status of the first one is that of the response. */
     ChannelFuture sendChunk(int status, ByteBuf text) {
-        if (!chunked) {
-            chunked = true;
+        if (!streaming) {
+            streaming = true;
+            // In HTTP/1.0, which proxies speak by default, a stream ends with its connection (RFC 9112 §6.1).
+            keepAlive &= knowsChunks;
             HttpResponse head = head(status, "application/json");
-            HttpUtil.setTransferEncodingChunked(head, true);
+            HttpUtil.setTransferEncodingChunked(head, knowsChunks);
             channel.write(head);
         }
         return channel.writeAndFlush(new DefaultHttpContent(text)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);

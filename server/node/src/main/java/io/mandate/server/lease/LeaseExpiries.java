@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Command.Expiry;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicationException;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,10 +179,10 @@ final class LeaseExpiries {
             return;
         }
         LOG.info(
-                "expiry-not-applied leases={} term={} cause=\"{}\"",
+                "expiry-not-applied leases={} term={} cause={}",
                 pending.expiries.size(),
                 pending.term,
-                failure == null ? outcome : failure.getMessage());
+                Quoted.of(failure == null ? outcome : failure.getMessage()));
         pending.mayBeInLog = failure != null && (pending.mayBeInLog || isIndeterminate(failure));
         if (pending.mayBeInLog) {
             pending.retryAtNanos = context.nowNanos + RETRY_NANOS;

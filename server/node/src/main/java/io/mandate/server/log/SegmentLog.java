@@ -2,6 +2,7 @@ package io.mandate.server.log;
 
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.meter.Histogram;
+import io.mandate.server.meter.Quoted;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -231,7 +232,7 @@ public final class SegmentLog implements AutoCloseable {
     /** The stack trace is logged for a bug, but not for a disk error. */
     private void logFailure(Throwable failed) {
         if (failed instanceof IOException) {
-            LOG.error("log-failed directory={} cause=\"{}\"", disk, DiskFault.reason(failed));
+            LOG.error("log-failed directory={} cause={}", disk, Quoted.of(DiskFault.reason(failed)));
             LOG.debug("log-failed directory={}", disk, failed);
         } else {
             LOG.error("log-failed directory={}", disk, failed);
@@ -312,7 +313,7 @@ public final class SegmentLog implements AutoCloseable {
         try {
             writer.finish();
         } catch (IOException failed) {
-            LOG.warn("log-not-finished directory={} cause=\"{}\"", disk, DiskFault.reason(failed));
+            LOG.warn("log-not-finished directory={} cause={}", disk, Quoted.of(DiskFault.reason(failed)));
         }
     }
 
@@ -321,7 +322,7 @@ public final class SegmentLog implements AutoCloseable {
             try {
                 segment.file.close();
             } catch (IOException failed) {
-                LOG.warn("log-not-closed file={}/{} cause=\"{}\"", disk, segment.name(), failed.getMessage());
+                LOG.warn("log-not-closed file={}/{} cause={}", disk, segment.name(), Quoted.of(failed.getMessage()));
             }
         }
     }

@@ -2,9 +2,9 @@ package io.mandate.server.meter;
 
 import org.jspecify.annotations.Nullable;
 
-/** Texts of clients and of other nodes, for log lines: they cannot forge a line or a field, or fill a disk. */
+/** Causes, and texts of clients and other nodes, for log lines: they cannot forge a field or fill a disk. */
 public final class Quoted {
-    private static final int CHARS_MAX = 400;
+    private static final int CHARS_MAX = 1000;
 
     private Quoted() {}
 

@@ -69,7 +69,7 @@ public final class EtcdMetrics {
     private void addServer(RaftHost host) {
         metrics.gauge("etcd_debugging_auth_revision", "The revision of users and roles.", Labels.NONE, () ->
                 (double) host.replicas().get(0).keyspace().auth().revision());
-        String version = EtcdApiOptions.ETCD_VERSION;
+        String version = EtcdApiOptions.REPORTED_VERSION;
         metrics.gauge(
                 "etcd_server_version",
                 "The version of etcd whose API is served, as its label.",

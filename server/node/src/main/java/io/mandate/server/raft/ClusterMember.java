@@ -1,10 +1,12 @@
 package io.mandate.server.raft;
 
 import io.mandate.server.raft.transport.PeerHello;
+import io.mandate.server.tls.UrlAuthority;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * A member of the cluster. Its id belongs to one disk for ever: a node that has lost its disk gets another id, so what
@@ -25,6 +27,7 @@ public record ClusterMember(long id, String peerUrl, boolean voter, UUID disk) {
     public static final UUID FIRST_DISK = new UUID(0, 1);
 
     private static final int PORT_MAX = 65_535;
+    private static final Pattern ANY_ADDRESS = Pattern.compile("(?i)\\[?([0:]+:ffff:(?=0+[.:]0))?[0.:]+(%.*)?]?");
 
     public ClusterMember withPeerUrl(String url) {
         return new ClusterMember(id, url, voter, disk);
@@ -45,20 +48,25 @@ public record ClusterMember(long id, String peerUrl, boolean voter, UUID disk) {
         }
         try {
             URI parsed = URI.create(url);
-            return parsed.getHost() != null
-                    && parsed.getPort() >= 1
-                    && parsed.getPort() <= PORT_MAX
+            UrlAuthority at = UrlAuthority.of(parsed);
+            return at.port() >= 1
+                    && at.port() <= PORT_MAX
                     && (url.startsWith("http://") || url.startsWith("https://"))
-                    && url.equals(parsed.getScheme() + "://" + parsed.getHost() + ":" + parsed.getPort());
+                    && url.equals(parsed.getScheme() + "://" + at.host() + ":" + at.port());
         } catch (IllegalArgumentException malformed) {
             return false;
         }
     }
 
+    /** Whether a {@linkplain #isPeerUrl peer URL} has 0.0.0.0 or [::], with which each member would call itself. */
+    public static boolean isAnyAddress(String peerUrl) {
+        return ANY_ADDRESS.matcher(address(peerUrl).getHostString()).matches();
+    }
+
     /** The address in a {@linkplain #isPeerUrl peer URL}; its name is resolved for each connection. */
     public static InetSocketAddress address(String peerUrl) {
-        URI parsed = URI.create(peerUrl);
-        return InetSocketAddress.createUnresolved(parsed.getHost(), parsed.getPort());
+        UrlAuthority at = UrlAuthority.of(URI.create(peerUrl));
+        return InetSocketAddress.createUnresolved(at.host(), at.port());
     }
 
     @Override

@@ -25,10 +25,11 @@ final class CertificateChecks extends X509ExtendedTrustManager {
     CertificateChecks(TlsOptions.Trust trust) {
         this.trust = trust;
         this.authorities = PemFiles.read(trust.authorities(), Pem::trust);
-        this.revoked = trust.revoked() == null ? List.of() : PemFiles.read(trust.revoked(), CertificateChecks::lists);
+        this.revoked =
+                trust.revoked() == null ? List.of() : PemFiles.readPemOrDer(trust.revoked(), CertificateChecks::lists);
     }
 
-    private static List<CRL> lists(String content) throws GeneralSecurityException {
+    static List<CRL> lists(String content) throws GeneralSecurityException {
         List<CRL> lists = List.copyOf(CertificateFactory.getInstance("X.509")
                 .generateCRLs(new ByteArrayInputStream(content.getBytes(StandardCharsets.ISO_8859_1))));
         if (lists.isEmpty()) {

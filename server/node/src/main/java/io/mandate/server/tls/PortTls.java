@@ -2,6 +2,7 @@ package io.mandate.server.tls;
 
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.loop.WorkerPools;
+import io.mandate.server.meter.Quoted;
 import io.mandate.tls.Pem;
 import io.mandate.tls.PemFiles;
 import io.mandate.tls.Reloading;
@@ -57,6 +58,12 @@ public final class PortTls implements AutoCloseable {
     /** New contexts know no earlier session, so a revoked certificate cannot resume one. */
     private record Loaded(SslContext listening, SslContext connecting, Instant expiry) {}
 
+    static {
+        // The JDK ends a handshake in which the client names a host with an underscore, as Go and curl do. A port has
+        // one certificate, so it needs no name. The JDK reads this once, when it first acts as a server.
+        System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
+    }
+
     private final String port;
     private final boolean mutual;
     private final Reloading<Loaded> loaded;
@@ -77,6 +84,10 @@ public final class PortTls implements AutoCloseable {
                     options.certificate() == null ? selfSigned(port, dataDirectory, hosts) : options.certificate();
             Path key = options.key() == null ? certificate : options.key();
             List<Path> files = new ArrayList<>(List.of(certificate, key));
+            if (options.connecting() != null) {
+                files.addAll(List.of(
+                        options.connecting().certificate(), options.connecting().key()));
+            }
             if (options.trust() != null) {
                 files.add(options.trust().authorities());
                 Optional.ofNullable(options.trust().revoked()).ifPresent(files::add);
@@ -115,7 +126,8 @@ public final class PortTls implements AutoCloseable {
             LOG.warn("certificate-expired file={} at={}", certificate, expiry);
         }
         SslContextBuilder listening = SslContextBuilder.forServer(keys).applicationProtocolConfig(HTTP1_FIRST);
-        SslContextBuilder connecting = SslContextBuilder.forClient().keyManager(keys);
+        SslContextBuilder connecting = SslContextBuilder.forClient()
+                .keyManager(options.connecting() == null ? keys : keysOf(options.connecting()));
         if (options.trust() == null) {
             connecting.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
         } else {
@@ -124,6 +136,11 @@ public final class PortTls implements AutoCloseable {
             connecting.trustManager(trust).endpointIdentificationAlgorithm("HTTPS");
         }
         return new Loaded(build(listening, options), build(connecting, options), expiry);
+    }
+
+    private static KeyManagerFactory keysOf(TlsOptions.KeyFiles files) {
+        PrivateFiles.checkKey(files.key());
+        return PemFiles.keys(files.certificate(), files.key());
     }
 
     private static SslContext build(SslContextBuilder builder, TlsOptions options) {
@@ -175,9 +192,9 @@ public final class PortTls implements AutoCloseable {
             }
         } catch (RuntimeException unusable) {
             LOG.warn(
-                    "certificates-not-reloaded port={} cause=\"{}; the earlier files stay in use\"",
+                    "certificates-not-reloaded port={} cause={}",
                     port,
-                    unusable.getMessage());
+                    Quoted.of(unusable.getMessage() + "; the earlier files stay in use"));
         }
     }
 

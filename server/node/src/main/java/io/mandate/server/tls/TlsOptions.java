@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param trust which certificates the other side must present; null if it needs none
  * @param protocols of "TLSv1.2" and "TLSv1.3", at least one
  * @param cipherSuites those of TLS 1.2 by their IANA names; empty for those with forward secrecy and AEAD
+ * @param connecting what the node presents when it connects to another member; null for {@code certificate}
  */
 public record TlsOptions(
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable Trust trust,
         List<String> protocols,
-        List<String> cipherSuites) {
+        List<String> cipherSuites,
+        @Nullable KeyFiles connecting) {
     /** The versions that are served, the older one first. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
 
@@ -36,6 +38,19 @@ public record TlsOptions(
             hostNames = List.copyOf(hostNames);
             commonNames = List.copyOf(commonNames);
         }
+    }
+
+    /** A certificate, followed by those of intermediate CAs, and its private key. */
+    public record KeyFiles(Path certificate, Path key) {}
+
+    /** Options with one certificate for both directions. */
+    public TlsOptions(
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable Trust trust,
+            List<String> protocols,
+            List<String> cipherSuites) {
+        this(certificate, key, trust, protocols, cipherSuites, null);
     }
 
     public TlsOptions {

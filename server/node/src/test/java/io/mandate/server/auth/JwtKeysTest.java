@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.keyspace.api.AuthState;
+import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.tls.CertifiedKey;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +21,23 @@ class JwtKeysTest {
 
     private Path key(String name) throws IOException {
         return CertifiedKey.selfSigned(name, List.of()).write(directory.resolve(name));
+    }
+
+    /** The JDK writes the curve around a key, not into it. */
+    @Test
+    void aPrivateKeyThatNamesNoCurveHasThatOfThePublicKey() throws IOException {
+        CertifiedKey pair = CertifiedKey.selfSigned("own", List.of());
+        byte[] bare = PrivateKeyInfo.getInstance(pair.key().getEncoded())
+                .getPrivateKey()
+                .getOctets();
+        Path own = directory.resolve("bare");
+        String text = "-----BEGIN EC PRIVATE KEY-----\n" + Base64.getEncoder().encodeToString(bare)
+                + "\n-----END EC PRIVATE KEY-----\n";
+        PrivateFiles.write(own, out -> out.write(text.getBytes(StandardCharsets.US_ASCII)));
+
+        JwtKeys keys = new JwtKeys(new AuthOptions.Jwt("ES256", own, pair.writeCertificate(directory.resolve("pub"))));
+
+        assertThat(keys.verify(keys.sign("app", 7, 5_000))).isPresent();
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.mandate.etcdapi.AuthDisableRequest;
 import io.mandate.etcdapi.AuthEnableRequest;
 import io.mandate.etcdapi.AuthRoleAddRequest;
 import io.mandate.etcdapi.AuthRoleGrantPermissionRequest;
+import io.mandate.etcdapi.AuthStatusRequest;
 import io.mandate.etcdapi.AuthUserAddRequest;
 import io.mandate.etcdapi.AuthUserGrantRoleRequest;
 import io.mandate.etcdapi.AuthUserRevokeRoleRequest;
@@ -178,11 +179,31 @@ class AccessTest {
         }
         assertThat(reached)
                 .containsOnlyKeys(
+                        "etcdserverpb.Auth/AuthStatus",
                         "etcdserverpb.Auth/Authenticate",
                         "etcdserverpb.Maintenance/Downgrade",
                         "grpc.health.v1.Health/Check",
                         "grpc.health.v1.Health/Watch");
         assertThat(reached.get("etcdserverpb.Maintenance/Downgrade")).contains("UNIMPLEMENTED");
+    }
+
+    @Test
+    void everyUserGetsTheStatusAndAnybodyLearnsThatALoginIsNeeded() {
+        assertThat(as(app, api.maintenance())
+                        .status(StatusRequest.getDefaultInstance())
+                        .getDbSizeQuota())
+                .isEqualTo(api.api.groupQuotaBytes());
+        AuthStatusRequest request = AuthStatusRequest.getDefaultInstance();
+        assertThat(api.auth().authStatus(request).getEnabled()).isTrue();
+        assertThat(as(app, api.auth()).authStatus(request).getEnabled()).isTrue();
+        assertThatThrownBy(() -> as("expired.1", api.auth()).authStatus(request))
+                .hasMessageContaining("invalid auth token");
+    }
+
+    @Test
+    void aRangeStreamNeedsThePermissionForAllItsKeys() {
+        assertThat(as(app, api.kv()).rangeStream(range("a", "b"))).toIterable().hasSize(1);
+        assertThatThrownBy(as(app, api.kv()).rangeStream(range("a", "c"))::next).hasMessageContaining(DENIED);
     }
 
     private <Q, A> String anonymously(MethodDescriptor<Q, A> method) throws InterruptedException {

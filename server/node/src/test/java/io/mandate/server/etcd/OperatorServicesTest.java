@@ -26,6 +26,7 @@ import io.mandate.etcdapi.MemberAddRequest;
 import io.mandate.etcdapi.MemberListRequest;
 import io.mandate.etcdapi.MemberListResponse;
 import io.mandate.etcdapi.MemberRemoveRequest;
+import io.mandate.etcdapi.MemberUpdateRequest;
 import io.mandate.etcdapi.MoveLeaderRequest;
 import io.mandate.etcdapi.SnapshotRequest;
 import io.mandate.etcdapi.SnapshotResponse;
@@ -120,6 +121,24 @@ class OperatorServicesTest {
         assertThat(api.members.requested).isEmpty();
     }
 
+    @Test
+    void noMemberGetsTheAddressThatStandsForAll() {
+        String why = "mandate: 0.0.0.0 and [::] are where a node listens, not where others reach it: name the"
+                + " member's host or address in its peer URL";
+        for (String host : List.of("0.0.0.0", "0", "[::]", "[0:0:0:0:0:0:0:0]", "[::FFFF:0.0.0.0]")) {
+            String url = "http://" + host + ":2380";
+            MemberAddRequest add =
+                    MemberAddRequest.newBuilder().addPeerURLs(url).build();
+            MemberUpdateRequest update =
+                    MemberUpdateRequest.newBuilder().setID(1).addPeerURLs(url).build();
+
+            assertRefused(() -> api.cluster().memberAdd(add), Code.INVALID_ARGUMENT, why);
+            assertRefused(() -> api.cluster().memberUpdate(update), Code.INVALID_ARGUMENT, why);
+        }
+        assertThat(api.members.requested).isEmpty();
+        assertThat(List.of("http://10.0.0.0:2380", "http://[::1]:2380")).noneMatch(ClusterMember::isAnyAddress);
+    }
+
     /** The codes and texts are those of etcd 3.5.30, except the limit of members, which it does not have. */
     @Test
     void aRefusedChangeOfMembersHasEtcdsError() {
@@ -154,7 +173,9 @@ class OperatorServicesTest {
     @Test
     void statusReportsAVersionThatKubernetesTrustsAndTheErrors() {
         StatusResponse healthy = api.maintenance().status(StatusRequest.getDefaultInstance());
-        assertThat(healthy.getVersion()).isEqualTo("3.5.30");
+        assertThat(healthy.getVersion()).isEqualTo("3.7.1");
+        assertThat(healthy.getStorageVersion()).isEqualTo("3.7.0");
+        assertThat(healthy.hasDowngradeInfo()).isTrue();
         assertThat(healthy.getLeader()).isEqualTo(MemoryReplica.MEMBER_ID);
         assertThat(healthy.getRaftIndex()).isEqualTo(11);
         assertThat(healthy.getRaftAppliedIndex()).isEqualTo(10);
@@ -325,9 +346,15 @@ class OperatorServicesTest {
                 Runnable::run,
                 Runnable::run);
         MaintenanceService full = new MaintenanceService(
-                api.replica, List.of(api.replica), api.members, access, new Headers(api.replica), task -> {
+                api.replica,
+                List.of(api.replica),
+                api.members,
+                access,
+                new Headers(api.replica),
+                task -> {
                     throw new RejectedExecutionException();
-                });
+                },
+                api.api.groupQuotaBytes());
         CompletableFuture<HashKVResponse> response = new CompletableFuture<>();
         full.hashKV(HashKVRequest.getDefaultInstance(), new StreamObserver<>() {
             @Override

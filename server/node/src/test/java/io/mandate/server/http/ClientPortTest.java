@@ -44,7 +44,8 @@ class ClientPortTest {
                 .isEqualTo(7);
         HttpResponse<String> version = port.get("/version");
         assertThat(version.body())
-                .isEqualTo("{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\",\"mandate\":\"1.2.3\"}");
+                .isEqualTo("{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\",\"storage\":\"3.5.0\","
+                        + "\"mandate\":\"1.2.3\"}");
         assertThat(version.headers().firstValue("content-type")).hasValue("application/json");
     }
 

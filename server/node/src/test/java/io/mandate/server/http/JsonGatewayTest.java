@@ -121,6 +121,30 @@ class JsonGatewayTest {
     }
 
     @Test
+    void aStreamInHttp10HasNoChunksAndEndsWithItsConnection() throws Exception {
+        RawConnection connection = port.connect()
+                .send(post("/v3/watch", "Connection: keep-alive", "{}").replace("HTTP/1.1", "HTTP/1.0"));
+        StreamObserver<WatchResponse> stream = port.nextStream();
+        stream.onNext(WatchResponse.newBuilder().setCreated(true).build());
+        stream.onCompleted();
+        assertThat(connection.rest())
+                .contains("connection: close")
+                .doesNotContain("chunked")
+                .endsWith("\r\n\r\n{\"result\":{\"created\":true}}\n");
+    }
+
+    @Test
+    void aTargetMayBeAnAbsoluteUri() throws IOException {
+        RawConnection connection = port.connect()
+                .send(post("http://node:2379/v3/kv/range", "A: b", ""))
+                .get("HTTPS://[::1]/console?a=b")
+                .get("/http://node/console");
+        assertThat(connection.response()).endsWith("{\"count\":\"7\"}");
+        assertThat(connection.response()).startsWith("HTTP/1.1 200");
+        assertThat(connection.response()).startsWith("HTTP/1.1 404");
+    }
+
+    @Test
     void aStreamWaitsForItsReaderAndEndsWithItsConnection() throws Exception {
         RawConnection connection = port.connect().send(post("/v3/watch", "A: b", "{}"));
         ServerCallStreamObserver<WatchResponse> stream = (ServerCallStreamObserver<WatchResponse>) port.nextStream();

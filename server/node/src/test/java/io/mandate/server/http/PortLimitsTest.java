@@ -20,6 +20,7 @@ import io.mandate.etcdapi.WatchResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -90,10 +91,13 @@ class PortLimitsTest {
                             .send("GET /version HTTP/1.1\r\nLong: " + tooLong + "\r\n\r\n")
                             .response())
                     .startsWith("HTTP/1.1 431 ");
-            assertThat(port.connect()
-                            .send("POST /version HTTP/1.1\r\nContent-Length: 1025\r\n\r\n")
-                            .response())
-                    .startsWith("HTTP/1.1 413 ");
+            for (String header : List.of("A: b", "Expect: 100-continue")) {
+                assertThat(port.connect()
+                                .send("POST /version HTTP/1.1\r\n" + header + "\r\nContent-Length: 1025\r\n\r\n")
+                                .response())
+                        .startsWith("HTTP/1.1 413 ")
+                        .contains("more than 1024 bytes", "--max-request-bytes");
+            }
         }
     }
 

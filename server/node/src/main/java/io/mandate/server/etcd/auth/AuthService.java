@@ -93,10 +93,13 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                         .build());
     }
 
+    /** As in etcd 3.7, a client may ask whether it has to log in; only a token that is not valid is refused. */
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> responses) {
         UnaryResponses.send(
-                read(Requirement.ROOT),
+                caller().hasToken()
+                        ? read(Requirement.ANY_USER)
+                        : groups.get(0).readBarrier().thenApply(caughtUp -> access.auth()),
                 responses,
                 auth -> AuthStatusResponse.newBuilder()
                         .setHeader(headers.now())

@@ -39,6 +39,11 @@ public final class Caller {
         this.credentials = credentials;
     }
 
+    /** Whether the call has a token, valid or not. */
+    public boolean hasToken() {
+        return credentials.token() != null;
+    }
+
     /** Whether the call was cancelled, or its deadline has passed: nobody would read the response. */
     public boolean hasLeft() {
         // The timer that cancels a call at its deadline runs late on a loop that is busy.

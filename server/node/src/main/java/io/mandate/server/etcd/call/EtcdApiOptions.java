@@ -11,9 +11,12 @@ public record EtcdApiOptions(long quotaBytes, int transactionOperationsMax) {
     public static final EtcdApiOptions DEFAULT = new EtcdApiOptions(2L << 30, 128);
 
     /**
-     * The version of etcd that is reported to clients. Its API is the one served, and an apiserver relies on its watch
-     * progress (3.4.31 or newer, and not 3.5.0 to 3.5.12).
+     * The version of etcd that is reported to clients: the newest whose API is served. An apiserver decides by it
+     * whether it can rely on watch progress.
      */
+    public static final String REPORTED_VERSION = "3.7.1";
+
+    /** The version of etcd with whose answers those of a node are compared. */
     public static final String ETCD_VERSION = "3.5.30";
 
     public EtcdApiOptions {

@@ -38,6 +38,9 @@ public final class EtcdErrors {
             Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
     public static final Status NO_LEADER = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
     public static final Status PEER_URLS_INVALID = invalid("given member URLs are invalid");
+    public static final Status PEER_URL_OF_ANY_ADDRESS = Status.INVALID_ARGUMENT.withDescription(
+            "mandate: 0.0.0.0 and [::] are where a node listens, not where others reach it: name the member's host or"
+                    + " address in its peer URL");
     public static final Status AUTH_NOT_ENABLED =
             Status.FAILED_PRECONDITION.withDescription("etcdserver: authentication is not enabled");
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The members, each as it reports itself. For root, as etcd's status is. */
+/** The members, each as it reports itself. For root only. */
 record NodeSection(List<Replica> groups, MembershipService members, NodeReport.Source reports) implements Section {
     /** What every view says of this node. */
     View heading(Replica group) {

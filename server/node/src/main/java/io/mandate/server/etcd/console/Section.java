@@ -4,7 +4,6 @@ import io.mandate.etcdapi.console.View;
 import io.mandate.etcdapi.console.ViewRequest;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.server.etcd.call.Caller;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -24,9 +23,7 @@ interface Section {
     CompletableFuture<View.Builder> view(ViewRequest request, Caller caller);
 
     static String shortened(Bytes bytes) {
-        String text =
-                new String(bytes.sharedArray(), 0, Math.min(bytes.size(), TEXT_BYTES_MAX), StandardCharsets.UTF_8);
-        return bytes.size() > TEXT_BYTES_MAX ? text + "… (" + bytes.size() + " bytes)" : text;
+        return ShownText.of(bytes.sharedArray(), TEXT_BYTES_MAX);
     }
 
     static <T> CompletableFuture<List<T>> all(Stream<CompletableFuture<T>> rows) {

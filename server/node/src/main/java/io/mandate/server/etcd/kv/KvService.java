@@ -1,5 +1,7 @@
 package io.mandate.server.etcd.kv;
 
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mandate.etcdapi.CompactionRequest;
 import io.mandate.etcdapi.CompactionResponse;
@@ -10,6 +12,7 @@ import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.PutResponse;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
+import io.mandate.etcdapi.RangeStreamResponse;
 import io.mandate.etcdapi.RequestOp;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.TxnResponse;
@@ -92,6 +95,45 @@ public final class KvService extends KVGrpc.KVImplBase {
                     .setHeader(headers.at(ranged.revision()))
                     .build();
         });
+    }
+
+    /** Counts the keys first, as any read: that checks the permission and fixes the revision of all parts. */
+    @Override
+    public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> responses) {
+        Caller caller = access.caller(replica);
+        RangeStreamCall call = new RangeStreamCall(
+                (ServerCallStreamObserver<RangeStreamResponse>) responses,
+                (part, bound) -> readPart(caller, translation.range(part), bound),
+                largeReads);
+        toFailedFuture(() -> {
+                    TxnOperation.Range count = translation.range(
+                            request.toBuilder().setCountOnly(true).build());
+                    RangeStreamCall.requireStreamable(request);
+                    return caller.read(
+                            Requirement.of(count),
+                            () -> readLocally(
+                                    caller,
+                                    request.getSerializable(),
+                                    count,
+                                    bound -> replica.keyspace().range(count, bound)));
+                })
+                .thenApply(outcome -> UnaryResponses.expect(outcome, Outcome.Ranged.class))
+                .thenAccept(counted -> call.start(request, headers.at(counted.revision()), counted.count()))
+                .exceptionally(failure -> {
+                    call.fail(failure);
+                    return null;
+                });
+    }
+
+    private Outcome readPart(Caller caller, TxnOperation.Range part, long answerBytesMax) {
+        Status permission = caller.mayStillRead(part.keys());
+        if (!permission.isOk()) {
+            throw permission.asRuntimeException();
+        }
+        if (replica.hasFailed()) {
+            throw ReplicationException.stopping();
+        }
+        return replica.keyspace().range(part, answerBytesMax);
     }
 
     @Override

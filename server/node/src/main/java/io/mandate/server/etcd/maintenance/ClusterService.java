@@ -153,11 +153,14 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     /** Mandate takes one peer URL per node, with the scheme that all members have. */
     private CompletableFuture<String> onlyUrl(List<String> urls) {
-        return urls.size() == 1
-                        && ClusterMember.isPeerUrl(urls.get(0))
-                        && urls.get(0).startsWith(members.peerScheme() + ":")
-                ? CompletableFuture.completedFuture(urls.get(0))
-                : CompletableFuture.failedFuture(EtcdErrors.PEER_URLS_INVALID.asRuntimeException());
+        if (urls.size() != 1
+                || !ClusterMember.isPeerUrl(urls.get(0))
+                || !urls.get(0).startsWith(members.peerScheme() + ":")) {
+            return CompletableFuture.failedFuture(EtcdErrors.PEER_URLS_INVALID.asRuntimeException());
+        }
+        return ClusterMember.isAnyAddress(urls.get(0))
+                ? CompletableFuture.failedFuture(EtcdErrors.PEER_URL_OF_ANY_ADDRESS.asRuntimeException())
+                : CompletableFuture.completedFuture(urls.get(0));
     }
 
     private CompletableFuture<Long> asRoot() {

@@ -8,6 +8,7 @@ import io.mandate.etcdapi.AlarmResponse;
 import io.mandate.etcdapi.AlarmType;
 import io.mandate.etcdapi.DefragmentRequest;
 import io.mandate.etcdapi.DefragmentResponse;
+import io.mandate.etcdapi.DowngradeInfo;
 import io.mandate.etcdapi.HashKVRequest;
 import io.mandate.etcdapi.HashKVResponse;
 import io.mandate.etcdapi.HashRequest;
@@ -44,18 +45,23 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /** The approximate size of a store without keys; clients expect a size above 0 (etcd's smallest is 20 KiB). */
     private static final long EMPTY_STORE_BYTES = 4 << 10;
 
+    /** In etcd, the version of a member's files is its own without the patch. */
+    private static final String STORAGE_VERSION = EtcdApiOptions.REPORTED_VERSION.replaceFirst("\\d+$", "0");
+
     private final Replica replica;
     private final List<Replica> groups;
     private final MembershipService members;
     private final AccessControl access;
     private final Headers headers;
     private final Executor largeReads;
+    private final long quotaBytes;
 
     /**
      * Creates the service.
      *
      * @param groups the replicas of all groups, which a snapshot contains
      * @param largeReads the executor for hashes and snapshots
+     * @param quotaBytes the group's share of the space quota
      */
     public MaintenanceService(
             Replica replica,
@@ -63,18 +69,21 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             MembershipService members,
             AccessControl access,
             Headers headers,
-            Executor largeReads) {
+            Executor largeReads,
+            long quotaBytes) {
         this.replica = replica;
         this.groups = groups;
         this.members = members;
         this.access = access;
         this.headers = headers;
         this.largeReads = largeReads;
+        this.quotaBytes = quotaBytes;
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> responses) {
-        UnaryResponses.send(access.caller(replica).authorizeLocally(Requirement.ROOT), responses, version -> status());
+        UnaryResponses.send(
+                access.caller(replica).authorizeLocally(Requirement.ANY_USER), responses, version -> status());
     }
 
     /** By what this node knows, as in etcd: an operator needs these calls most when there is no majority. */
@@ -93,9 +102,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         Keyspace keyspace = replica.keyspace();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(headers.now())
-                .setVersion(EtcdApiOptions.ETCD_VERSION)
+                .setVersion(EtcdApiOptions.REPORTED_VERSION)
                 .setDbSize(EMPTY_STORE_BYTES + keyspace.sizeBytes())
                 .setDbSizeInUse(EMPTY_STORE_BYTES + keyspace.sizeInUseBytes())
+                .setDbSizeQuota(quotaBytes)
+                .setStorageVersion(STORAGE_VERSION)
+                .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setLeader(status.leaderId())
                 .setRaftIndex(status.committedIndex())
                 .setRaftTerm(status.term())

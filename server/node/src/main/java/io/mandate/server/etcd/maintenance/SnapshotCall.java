@@ -9,6 +9,7 @@ import io.mandate.server.backup.Backup;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.files.DiskFault;
+import io.mandate.server.meter.Quoted;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -92,9 +93,9 @@ final class SnapshotCall {
             }
         } catch (IOException failed) {
             LOG.error(
-                    "backup-failed directory={} cause=\"{}\"",
+                    "backup-failed directory={} cause={}",
                     System.getProperty("java.io.tmpdir"),
-                    DiskFault.reason(failed));
+                    Quoted.of(DiskFault.reason(failed)));
             throw Status.INTERNAL
                     .withDescription("mandate: cannot write the snapshot to the node's temporary directory"
                             + ": free space there, or name another one by the system property java.io.tmpdir")
@@ -153,7 +154,7 @@ final class SnapshotCall {
         return SnapshotResponse.newBuilder()
                 .setRemainingBytes(remainingBytes)
                 .setBlob(blob)
-                .setVersion(EtcdApiOptions.ETCD_VERSION)
+                .setVersion(EtcdApiOptions.REPORTED_VERSION)
                 .build();
     }
 

@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -113,6 +114,11 @@ public final class RaftHost implements AutoCloseable {
     /** Starts as another release. */
     RaftHost(ReplicaOptions given, PeerVersions versions) {
         this(given, Identity.open(given), versions);
+    }
+
+    /** The node that a data directory belongs to; empty if that cannot be read. */
+    public static Optional<String> ownerOf(Path directory) {
+        return Identity.ownerOf(directory);
     }
 
     /**

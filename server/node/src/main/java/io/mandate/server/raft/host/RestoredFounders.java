@@ -1,5 +1,6 @@
 package io.mandate.server.raft.host;
 
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.group.RaftReplica;
@@ -132,7 +133,7 @@ final class RestoredFounders implements PeerListener {
                 identity.disks().acceptedBy(member);
             } catch (UncheckedIOException failed) {
                 // The founder stays unknown, and so is judged again at its next connection.
-                LOG.warn("members-not-stored cause=\"{}\"", failed.getMessage());
+                LOG.warn("members-not-stored cause={}", Quoted.of(failed.getMessage()));
             }
         }
     }

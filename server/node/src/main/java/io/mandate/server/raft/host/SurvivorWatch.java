@@ -1,5 +1,6 @@
 package io.mandate.server.raft.host;
 
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.identity.Identity;
@@ -50,7 +51,7 @@ final class SurvivorWatch implements PeerListener {
         try {
             identity.disks().acceptedBy(member);
         } catch (UncheckedIOException failed) {
-            LOG.warn("members-not-stored cause=\"{}\"", failed.getMessage());
+            LOG.warn("members-not-stored cause={}", Quoted.of(failed.getMessage()));
         }
     }
 

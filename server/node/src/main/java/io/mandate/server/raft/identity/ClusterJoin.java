@@ -1,5 +1,6 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.ReplicaOptions;
@@ -151,7 +152,7 @@ public final class ClusterJoin {
             }
             if (!warned && System.nanoTime() - warningNanos >= 0) {
                 warned = true;
-                LOG.warn("join-waits cause=\"{}\" remedy=\"start a majority of the other members\"", reason);
+                LOG.warn("join-waits cause={} remedy=\"start a majority of the other members\"", Quoted.of(reason));
             }
             pause();
         } while (System.nanoTime() - deadlineNanos < 0);

@@ -103,6 +103,11 @@ public final class Identity implements AutoCloseable {
         });
     }
 
+    /** The node that a data directory belongs to; empty if that cannot be read. */
+    public static Optional<String> ownerOf(Path directory) {
+        return Optional.ofNullable(IdentityFile.in(directory).get(IdentityFile.NODE));
+    }
+
     private interface Opening {
         Identity open(FileChannel lockFile) throws IOException;
     }

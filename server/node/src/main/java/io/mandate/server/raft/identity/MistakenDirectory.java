@@ -60,7 +60,8 @@ final class MistakenDirectory {
     private void lookAbove() {
         Path below = directory;
         for (Path above = below.getParent(); above != null; below = above, above = above.getParent()) {
-            if (isEtcdMember(above)) {
+            // A directory of its own for etcd's WAL may be beside anything.
+            if (isEtcdMember(above) && (above.endsWith("member") || below.endsWith("wal") || below.endsWith("snap"))) {
                 throw ofEtcd(above);
             }
             boolean isItsPart = (below.endsWith("log") || below.endsWith("snapshots")) && hasIdentity(above);
@@ -148,7 +149,8 @@ final class MistakenDirectory {
 
     private IdentityException ofEtcd(Path member) {
         return refusal("is that of etcd (" + member + "), whose files Mandate cannot read. Give the node an empty"
-                + " --data-dir, and copy the keys from the running etcd with 'mandate copy'");
+                + " --data-dir, and fill it from etcd's snapshot with 'mandate snapshot restore', or copy the keys from"
+                + " the running etcd with 'mandate copy'");
     }
 
     private IdentityException refusal(String finding) {

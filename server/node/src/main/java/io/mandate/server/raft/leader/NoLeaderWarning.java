@@ -2,6 +2,7 @@ package io.mandate.server.raft.leader;
 
 import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 
+import io.mandate.server.meter.Quoted;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
@@ -64,12 +65,12 @@ public final class NoLeaderWarning {
         } else if (!warned && nowNanos - sinceNanos >= afterNanos) {
             warned = true;
             LOG.warn(
-                    "no-leader group={} for-seconds={} connected={}/{} reason=\"{}\"",
+                    "no-leader group={} for-seconds={} connected={}/{} reason={}",
                     group,
                     seconds(nowNanos),
                     connected.getAsInt(),
                     members.getAsInt(),
-                    reason());
+                    Quoted.of(reason()));
         }
     }
 

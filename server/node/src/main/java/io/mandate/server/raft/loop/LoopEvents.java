@@ -2,6 +2,7 @@ package io.mandate.server.raft.loop;
 
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.log.FailedLogException;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.IdentityException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
@@ -48,7 +49,7 @@ final class LoopEvents {
             }
         } catch (FailedLogException | DamagedFileException | IdentityException | UncheckedIOException environment) {
             failed = true;
-            log.error("node-failed cause=\"{}\"", environment.getMessage());
+            log.error("node-failed cause={}", Quoted.of(environment.getMessage()));
             log.debug("node-failed", environment);
             onFailure.accept(String.valueOf(environment.getMessage()));
         } catch (RuntimeException | Error bug) {

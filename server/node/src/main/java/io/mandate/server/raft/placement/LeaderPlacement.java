@@ -1,5 +1,6 @@
 package io.mandate.server.raft.placement;
 
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.group.RaftGroup;
@@ -90,10 +91,10 @@ public final class LeaderPlacement {
         moved.whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.info(
-                        "leader-not-placed group={} member={} cause=\"{}\"",
+                        "leader-not-placed group={} member={} cause={}",
                         group.number(),
                         Long.toHexString(target),
-                        ReplicationException.causeOf(failure).getMessage());
+                        Quoted.of(ReplicationException.causeOf(failure).getMessage()));
             }
             loop.execute(() -> balance.ended(group.number(), loop.nanoTime()));
         });
@@ -135,7 +136,7 @@ public final class LeaderPlacement {
                         : CompletableFuture.failedFuture(new IllegalStateException("no other voter answers")))
                 .handle((moved, failure) -> {
                     if (failure != null) {
-                        LOG.info("hand-over-failed group={} cause=\"{}\"", group.number(), cause(failure));
+                        LOG.info("hand-over-failed group={} cause={}", group.number(), Quoted.of(cause(failure)));
                     }
                     return null;
                 });

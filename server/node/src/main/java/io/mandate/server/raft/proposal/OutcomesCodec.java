@@ -5,6 +5,7 @@ import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.codec.OutcomeCodec;
 import io.mandate.server.memory.AnswerLimits;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicationException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -98,7 +99,7 @@ public final class OutcomesCodec {
             }
         } catch (BufferUnderflowException | IllegalArgumentException | MalformedDataException unreadable) {
             String why = "the leader's response cannot be read: " + unreadable;
-            LOG.warn("response-unreadable requests={} cause=\"{}\"", proposals.size(), why);
+            LOG.warn("response-unreadable requests={} cause={}", proposals.size(), Quoted.of(why));
             ReplicationException failure = new ReplicationException(ReplicationException.Kind.LEADER_CHANGED, why);
             proposals.forEach(proposal -> proposal.fail(failure));
         }

@@ -12,6 +12,7 @@ import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.memory.Share;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.loop.LoopTasks;
@@ -186,7 +187,7 @@ public final class GroupSnapshots {
                 });
             } catch (RuntimeException failed) {
                 // The log keeps everything, and the next snapshot may succeed.
-                LOG.error("snapshot-failed group={} cause=\"{}\"", group, failed.toString());
+                LOG.error("snapshot-failed group={} cause={}", group, Quoted.of(failed));
             } finally {
                 loop.execute(() -> {
                     saving = false;
@@ -306,7 +307,7 @@ public final class GroupSnapshots {
         if (failure == null) {
             LOG.info("snapshot-sent group={} member={}", group, hex);
         } else if (network.isConnected(member)) {
-            LOG.warn("snapshot-not-sent group={} member={} cause=\"{}\"", group, hex, failure.toString());
+            LOG.warn("snapshot-not-sent group={} member={} cause={}", group, hex, Quoted.of(failure));
         }
     }
 

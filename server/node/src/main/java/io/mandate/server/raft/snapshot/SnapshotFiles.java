@@ -9,6 +9,7 @@ import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
@@ -243,7 +244,7 @@ public final class SnapshotFiles {
         try {
             Files.deleteIfExists(file);
         } catch (IOException failed) {
-            LOG.warn("snapshot-not-deleted file={} cause=\"{}\"", file, failed.toString());
+            LOG.warn("snapshot-not-deleted file={} cause={}", file, Quoted.of(failed));
         }
     }
 

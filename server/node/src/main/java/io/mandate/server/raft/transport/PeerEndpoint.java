@@ -185,7 +185,7 @@ final class PeerEndpoint {
      */
     void rejected(Object from, Throwable cause) {
         if (isLossOfConnection(cause)) {
-            LOG.debug("peer-connection-broken from={} cause=\"{}\"", from, cause.getMessage());
+            LOG.debug("peer-connection-broken from={} cause={}", from, Quoted.of(cause.getMessage()));
             return;
         }
         Throwable unwrapped = cause instanceof DecoderException && cause.getCause() != null ? cause.getCause() : cause;
@@ -197,10 +197,10 @@ final class PeerEndpoint {
             meters.damagedFrames.increment();
             lines.take(System.nanoTime())
                     .ifPresent(suppressed -> LOG.warn(
-                            "peer-frame-damaged from={} cause=\"{}\" suppressed={} remedy=\"if this recurs, check the"
+                            "peer-frame-damaged from={} cause={} suppressed={} remedy=\"if this recurs, check the"
                                     + " network between the nodes, and their memory\"",
                             from,
-                            unwrapped.getMessage(),
+                            Quoted.of(unwrapped.getMessage()),
                             suppressed));
         } else if (unwrapped instanceof TransportException
                 || unwrapped instanceof IllegalArgumentException

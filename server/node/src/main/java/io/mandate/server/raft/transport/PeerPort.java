@@ -1,5 +1,6 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
 import io.mandate.server.tls.CertificateNames;
 import io.mandate.server.tls.PortTls;
@@ -327,10 +328,10 @@ final class PeerPort {
         /** @param rejected the member's id, 0 if it is unknown */
         private void reject(ChannelHandlerContext context, long rejected, String reason) {
             LOG.warn(
-                    "peer-rejected from={} member={} reason=\"{}\"",
+                    "peer-rejected from={} member={} reason={}",
                     context.channel().remoteAddress(),
                     rejected == 0 ? "unknown" : Long.toHexString(rejected),
-                    reason);
+                    Quoted.of(reason));
             long id = endpoint.rules().isRemoved(rejected) ? Frame.REMOVED : 0;
             context.writeAndFlush(first(Frame.text(context.alloc(), Frame.KIND_REFUSED, id, reason)))
                     .addListener(ChannelFutureListener.CLOSE);

@@ -8,6 +8,29 @@ export function element(tag, properties, ...children) {
   return made;
 }
 
+/** The node sends a byte that is no UTF-8 as this code point plus its value. */
+const FIRST_BYTE = 0x10ff00;
+const MARKS = { ' ': '␣', '\n': '↵', '\r': '\\r', '\t': '\\t' };
+/** Blanks at an end of a line or beside another, and all that shows nothing or turns the text around. */
+const UNSEEN = /((?<=^|[ \n]) | (?=$|[ \r\n])|(?! )[\p{Cc}\p{Cf}\p{Z}\u{10ff00}-\u{10ffff}])/u;
+
+function mark(letter) {
+  const code = letter.codePointAt(0);
+  const digits = (number, least) => number.toString(16).padStart(least, '0');
+  if (code >= FIRST_BYTE) return `\\x${digits(code - FIRST_BYTE, 2)}`;
+  return MARKS[letter] ?? (code < 0x80 ? `\\x${digits(code, 2)}` : `U+${digits(code, 4).toUpperCase()}`);
+}
+
+/** A user's text within a sentence. */
+export const visible = (text = '') => text.split(UNSEEN).map((part, i) => (i % 2 ? mark(part) : part)).join('');
+
+/** A user's text by itself. The marks have a frame, which tells them from the same letters in the text. */
+export function literal(text = '') {
+  return element('bdi', { dir: 'ltr' }, ...text.split(UNSEEN).flatMap((part, i) => (i % 2
+    ? [element('span', { className: 'mark' }, mark(part)), ...(part === '\n' ? [element('br', {})] : [])]
+    : [part])));
+}
+
 /** Leaves an equal text alone, which a screen reader would read again. */
 export function say(selector, text) {
   if (find(selector).textContent !== text) find(selector).textContent = text;
@@ -69,7 +92,12 @@ export function colour(name) {
 export function named(name) {
   const swatch = element('span', { className: 'swatch' });
   swatch.style.background = colour(name);
-  return element('span', {}, swatch, name || '(no name)');
+  return element('span', {}, swatch, name ? literal(name) : '(no name)');
+}
+
+/** Scrolls to the chosen election or workload, which is below a table of any length. */
+export function reveal() {
+  document.querySelector('section:not([hidden]) > div:not([hidden])')?.scrollIntoView();
 }
 
 export function countdown(lease) {

@@ -1,6 +1,6 @@
 // One election: its candidates, and its terms as a time line and as a table.
 
-import { bad, colour, duration, element, fill, find, good, named, say } from './elements.js';
+import { bad, colour, duration, element, fill, find, good, literal, named, say, visible } from './elements.js';
 
 const time = (millis) => new Date(millis).toLocaleString();
 
@@ -35,7 +35,7 @@ function timeLine(terms) {
     lanes.get(term.leader).append(bar);
   }
   const axis = element('div', { className: 'axis' }, element('span', {}, time(first)), element('span', {}, 'now'));
-  return [...[...lanes].flatMap(([leader, lane]) => [element('span', {}, leader), lane]), axis];
+  return [...[...lanes].flatMap(([leader, lane]) => [literal(leader), lane]), axis];
 }
 
 export function showElection(election) {
@@ -43,9 +43,10 @@ export function showElection(election) {
   if (!election) return;
   const { name, token, candidates: [leader, ...waiting] = [] } = election;
   const terms = termsOf(election);
-  say('#election h2', name);
-  say('#queue', waiting.length ? `Next: ${waiting.join(', ')}` : 'No candidate waits.');
-  say('#news', token ? `${leader} leads ${name} with token ${token}.` : `${name} has no leader.`);
+  say('#election h2', visible(name));
+  say('#queue', waiting.length ? `Next: ${waiting.map(visible).join(', ')}` : 'No candidate waits.');
+  say('#news', token ? `${visible(leader)} leads ${visible(name)} with token ${token}.`
+    : `${visible(name)} has no leader.`);
   find('#time-line').replaceChildren(...(terms.length ? timeLine(terms) : []));
   fill('#term-rows', terms.map((term) => [
     term.token, named(term.leader), term.token, time(term.from),

@@ -1,6 +1,6 @@
 // Keeps one stream open, for the place in the address, and shows its views.
 
-import { address, count, countDown, find, place, say } from './elements.js';
+import { address, count, countDown, find, place, reveal, say } from './elements.js';
 import { sections } from './sections.js';
 import { call, Refusal, views } from './stream.js';
 
@@ -12,6 +12,7 @@ const filter = find('#filter');
 const login = find('#login');
 let stream;
 let retry;
+let chosenIsNew = false;
 
 function setState(text, live = false) {
   say('#state', text);
@@ -30,6 +31,8 @@ function show(view, memory) {
   find('#content').hidden = false;
   find('#log-out').hidden = !sessionStorage.token;
   sections[place().section](view, memory);
+  if (chosenIsNew) reveal();
+  chosenIsNew = false;
   countDown();
 }
 
@@ -67,7 +70,7 @@ async function connect() {
 }
 
 function navigate() {
-  const { section, key, group } = place();
+  const { section, key, name, group } = place();
   if (!Object.hasOwn(sections, section)) return location.replace('#');
   for (const link of document.querySelectorAll('nav a')) {
     link.href = address({ section: link.dataset.section, key: '', name: '' });
@@ -78,6 +81,7 @@ function navigate() {
   filter.hidden = section === 'nodes';
   filter.key.value = key;
   filter.group.value = group;
+  chosenIsNew = name !== '';
   find('#pause').ariaPressed = false;
   document.body.classList.add('stale');
   say('#failure', '');

@@ -1,6 +1,6 @@
 // The partitions of one workload, a square each. A canvas, because there can be 16,384.
 
-import { address, colour, count, fill, find, named, say } from './elements.js';
+import { address, colour, count, fill, find, named, say, visible } from './elements.js';
 
 const HEIGHT_PIXELS = 300;
 const SIDE_PIXELS_MAX = 44;
@@ -45,7 +45,7 @@ function drawSoon() {
 
 function choose(partition) {
   chosen = Math.max(0, Math.min(squares.length - 1, partition));
-  say('#partition', `Partition ${chosen}: ${squares[chosen].owner ?? 'no owner'}`);
+  say('#partition', `Partition ${chosen}: ${visible(squares[chosen].owner ?? 'no owner')}`);
   drawSoon();
 }
 
@@ -78,7 +78,7 @@ export function showMap(map) {
     if (index >= 0) owned.set(owner, owned.get(owner) + 1);
     return squares[i] && squares[i].owner === owner ? squares[i] : { owner, since: performance.now() };
   });
-  say('#workload h2', name);
+  say('#workload h2', visible(name));
   fill('#owner-rows', [...owned].map(([member, partitions]) => [`/${member}`, named(member), count(partitions)]));
   choose(chosen);
 }

@@ -1,7 +1,7 @@
 // A function for each section, which shows a view. JSON leaves out zeros, empty texts and empty lists.
 
 import {
-  address, bad, count, countdown, duration, element, fill, good, hex, named, place, say, size,
+  address, bad, count, countdown, duration, element, fill, good, hex, literal, named, place, reveal, say, size,
 } from './elements.js';
 import { showElection } from './history.js';
 import { showMap } from './map.js';
@@ -9,7 +9,13 @@ import { call } from './stream.js';
 
 const EVENTS_MAX = 200;
 
-const link = (name) => element('a', { href: address({ name }) }, name);
+function link(name) {
+  // A click on the chosen one does not change the address.
+  const onclick = () => {
+    if (name === place().name) reveal();
+  };
+  return element('a', { href: address({ name }), onclick }, literal(name));
+}
 
 function elections({ elections: rows = [], leases: times = [], election }) {
   fill('#election-rows', rows.map(({ name = '', leader = '', token = '', lease, candidates }) => [
@@ -36,17 +42,18 @@ function revokeButton(id) {
 
 function leases({ leases: rows = [] }) {
   fill('#lease-rows', rows.map((lease) => [
-    lease.id, hex(lease.id), duration(lease.ttl_millis), countdown(lease), count(lease.keys), lease.first_key ?? '',
-    lease.may_revoke ? revokeButton(lease.id) : 'read-only',
+    lease.id, hex(lease.id), duration(lease.ttl_millis), countdown(lease), count(lease.keys),
+    literal(lease.first_key), lease.may_revoke ? revokeButton(lease.id) : 'read-only',
   ]));
 }
 
 /** The memory is that of one stream, so the list of changes has no gap from a lost connection. */
 function keys({ keys: rows = [], events = [] }, memory) {
   memory.events = [...events.toReversed(), ...(memory.events ?? [])].slice(0, EVENTS_MAX);
-  fill('#key-rows', rows.map(({ key, value = '', revision, lease }, i) => [i, key, value, revision, hex(lease)]));
-  fill('#event-rows', memory.events.map(({ key, value = '', revision, deleted }) =>
-    [`${revision} ${key}`, key, deleted ? bad('delete') : 'put', value, revision]));
+  fill('#key-rows', rows.map(({ key, value, revision, lease }, i) =>
+    [i, literal(key), literal(value), revision, hex(lease)]));
+  fill('#event-rows', memory.events.map(({ key, value, revision, deleted }) =>
+    [`${revision} ${key}`, literal(key), deleted ? bad('delete') : 'put', literal(value), revision]));
 }
 
 function nodeRow({ id, name, client_urls: [url] = [], replicas, alarms, log_bytes: log, free_bytes: free }) {

@@ -69,6 +69,13 @@ class MistakenDirectoryTest {
     }
 
     @Test
+    void aSeparateWalOfEtcdDoesNotClaimItsNeighbours() throws IOException {
+        create("srv/wal/0000000000000000-0000000000000000.wal");
+        assertRefusedAndUntouched("srv/wal", "mandate copy");
+        initialize("n1", "srv/mandate");
+    }
+
+    @Test
     void theParentsAndTheChildrenOfTheNodesDirectoryAreRefused() throws IOException {
         initialize("n1", "lib/mandate/data");
         for (String directory : List.of("", "/mandate", "/mandate/data/log", "/mandate/data/snapshots/0")) {

@@ -1,0 +1,139 @@
+package io.mandate.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a chain to the limits in its authorities' certificates: names, extended key usages and the length of the path.
+ * The JDK skips all of a trusted authority's, and the usages of every other. It does not tell which path it has found,
+ * so this looks for one that keeps them. For one chain; not thread-safe.
+ */
+final class AuthorityLimits {
+    /** As in Go. A chain of authorities that have signed each other has very many paths. */
+    private static final int SIGNATURES_MAX = 100;
+
+    private static final String ANY_USAGE = "2.5.29.37.0";
+
+    /** What the other side does with its certificate. */
+    enum Usage {
+        SERVER("serverAuth", "1.3.6.1.5.5.7.3.1"),
+        CLIENT("clientAuth", "1.3.6.1.5.5.7.3.2");
+
+        private final String label;
+        private final String oid;
+
+        Usage(String label, String oid) {
+            this.label = label;
+            this.oid = oid;
+        }
+    }
+
+    private final List<X509Certificate> trusted;
+    private final List<X509Certificate> candidates;
+    private final Usage usage;
+    private final @Nullable String host;
+    private int signatures;
+    private @Nullable CertificateException firstFault;
+
+    private AuthorityLimits(
+            List<X509Certificate> trusted, List<X509Certificate> chain, Usage usage, @Nullable String host) {
+        this.trusted = trusted;
+        this.candidates = Stream.concat(
+                        trusted.stream(), chain.stream().filter(link -> link.getBasicConstraints() >= 0))
+                .distinct()
+                .toList();
+        this.usage = usage;
+        this.host = host;
+    }
+
+    /**
+     * Checks a chain that the JVM has accepted.
+     *
+     * @param host the name by which a server is called, unless that is an address
+     */
+    static void check(List<X509Certificate> trusted, List<X509Certificate> chain, Usage usage, @Nullable String host)
+            throws CertificateException {
+        X509Certificate own = chain.get(0);
+        if (trusted.stream().anyMatch(known -> isTrustedAs(own, known))) {
+            return;
+        }
+        AuthorityLimits search = new AuthorityLimits(trusted, chain, usage, host);
+        if (!search.leadsToTrust(List.of(own))) {
+            throw search.firstFault != null
+                    ? search.firstFault
+                    : new CertificateException("no trusted authority has signed the certificate");
+        }
+    }
+
+    /** A certificate that is no authority stays trusted when it is renewed with its subject and key. */
+    private static boolean isTrustedAs(X509Certificate own, X509Certificate known) {
+        return known.equals(own)
+                || (known.getBasicConstraints() < 0
+                        && known.getPublicKey().equals(own.getPublicKey())
+                        && known.getSubjectX500Principal().equals(own.getSubjectX500Principal()));
+    }
+
+    private boolean leadsToTrust(List<X509Certificate> path) throws CertificateException {
+        for (X509Certificate authority : candidates) {
+            if (!path.contains(authority)
+                    && hasSigned(authority, path.get(path.size() - 1))
+                    && allows(authority, path)) {
+                List<X509Certificate> longer = new ArrayList<>(path);
+                longer.add(authority);
+                if (trusted.contains(authority) || leadsToTrust(longer)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean hasSigned(X509Certificate authority, X509Certificate signed) throws CertificateException {
+        if (!authority.getSubjectX500Principal().equals(signed.getIssuerX500Principal())) {
+            return false;
+        }
+        if (++signatures > SIGNATURES_MAX) {
+            throw new CertificateException("the chain needs more than " + SIGNATURES_MAX
+                    + " checks of signatures: present and trust fewer authorities of the same name");
+        }
+        try {
+            signed.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException ofAnotherKey) {
+            return false;
+        }
+    }
+
+    private boolean allows(X509Certificate authority, List<X509Certificate> below) {
+        String label = "the authority '" + authority.getSubjectX500Principal() + "'";
+        try {
+            if (!trusted.contains(authority)) {
+                authority.checkValidity();
+            }
+            List<String> usages = authority.getExtendedKeyUsage();
+            if (usages != null && !usages.contains(usage.oid) && !usages.contains(ANY_USAGE)) {
+                throw new CertificateException("the extended key usage of " + label + " lacks " + usage.label
+                        + ": add it there, or use another authority");
+            }
+            long between = below.stream()
+                    .skip(1)
+                    .filter(link -> !link.getSubjectX500Principal().equals(link.getIssuerX500Principal()))
+                    .count();
+            int betweenMax = authority.getBasicConstraints();
+            if (betweenMax >= 0 && between > betweenMax) {
+                throw new CertificateException(label + " allows " + betweenMax + " authorities below it, and the chain"
+                        + " has " + between + ": raise its path length, or trust the lowest of them");
+            }
+            NameConstraints.check(authority, below, host);
+            return true;
+        } catch (CertificateException fault) {
+            firstFault = firstFault == null ? fault : firstFault;
+            return false;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.mandate.tls;
+
+import java.io.ByteArrayInputStream;
+import java.nio.BufferUnderflowException;
+import java.security.Principal;
+import java.security.PublicKey;
+import java.security.SignatureException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import javax.security.auth.x500.X500Principal;
+
+/**
+ * A certificate whose issuer or subject is empty, as cert-manager makes by default when it signs with the certificate's
+ * own key. Go reads it and the JDK does not, so the JDK reads a copy that has names. It can be presented, and be
+ * trusted as itself, but no authority can vouch for it. Immutable.
+ */
+final class NamelessCertificate extends ForwardingCertificate {
+    private static final byte[] NO_NAME = new X500Principal("").getEncoded();
+    private static final byte[] STAND_IN = new X500Principal("OU=nameless").getEncoded();
+
+    private final byte[] encoded;
+
+    private NamelessCertificate(X509Certificate named, byte[] encoded) {
+        super(named);
+        this.encoded = encoded;
+    }
+
+    /** Reads any certificate; the result is of this class only if it must be. */
+    static X509Certificate parse(byte[] der) throws CertificateException {
+        try {
+            return parseStrictly(der);
+        } catch (CertificateException refused) {
+            try {
+                return new NamelessCertificate(parseStrictly(withNames(der)), der.clone());
+            } catch (CertificateException | BufferUnderflowException otherFault) {
+                throw refused;
+            }
+        }
+    }
+
+    private static X509Certificate parseStrictly(byte[] der) throws CertificateException {
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+    }
+
+    /** Of the fields that are signed, only issuer and subject can be empty sequences (RFC 5280 §4.1). */
+    private static byte[] withNames(byte[] der) throws CertificateException {
+        List<byte[]> parts = Der.fields(der);
+        List<byte[]> signed = parts.isEmpty() ? List.of() : Der.fields(parts.get(0));
+        if (signed.stream().noneMatch(field -> Arrays.equals(field, NO_NAME))) {
+            throw new CertificateException("no name is empty");
+        }
+        signed.replaceAll(field -> Arrays.equals(field, NO_NAME) ? STAND_IN : field);
+        parts.set(0, Der.sequence(signed));
+        return Der.sequence(parts);
+    }
+
+    @Override
+    public byte[] getEncoded() {
+        return encoded.clone();
+    }
+
+    @Override
+    public byte[] getTBSCertificate() {
+        return Der.fields(encoded).get(0);
+    }
+
+    @Override
+    public Principal getIssuerDN() {
+        return getIssuerX500Principal();
+    }
+
+    @Override
+    public Principal getSubjectDN() {
+        return getSubjectX500Principal();
+    }
+
+    @Override
+    public void verify(PublicKey key) throws SignatureException {
+        throw new SignatureException("a certificate with an empty name is trusted only as itself");
+    }
+
+    @Override
+    public void verify(PublicKey key, String provider) throws SignatureException {
+        verify(key);
+    }
+}

@@ -1,0 +1,101 @@
+package io.mandate.keyspace;
+
+import io.mandate.keyspace.api.AuthState;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.KeyValue;
+import io.mandate.keyspace.api.KeyspaceLimits;
+import io.mandate.keyspace.api.Lease;
+import io.mandate.keyspace.api.MalformedDataException;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RevisionClock;
+import io.mandate.keyspace.index.Version;
+import io.mandate.keyspace.state.State;
+import io.mandate.keyspace.state.StateBuilder;
+import io.mandate.keyspace.state.StateHeader;
+import io.mandate.keyspace.state.Trimmer;
+
+/**
+ * Builds a keyspace from the content of another store, with that store's revisions: first the leases, then the changes
+ * in their order. Each method throws {@link MalformedDataException} for what no store can have held. Not thread-safe.
+ */
+public final class KeyspaceImport {
+    private final StateBuilder builder = new StateBuilder(KeyspaceLimits.DEFAULT);
+    private long revision = 1;
+    private long grants;
+
+    public void auth(AuthState auth) {
+        builder.auth(auth, 0);
+    }
+
+    /** Adds a lease, whose id no other one has. */
+    public void lease(long leaseId, long ttlMillis) {
+        builder.addLease(leaseId, ttlMillis, ++grants, Lease.NO_END);
+    }
+
+    public void put(KeyValue put) {
+        advanceTo(put.modRevision());
+        if (put.createRevision() < 1 || put.createRevision() > put.modRevision() || put.version() < 1) {
+            throw new MalformedDataException("the key " + put.key() + " has the create revision " + put.createRevision()
+                    + " and the version " + put.version() + " at revision " + put.modRevision());
+        }
+        Version older = builder.newestVersion(keyOf(put.key()));
+        builder.addVersion(
+                Version.put(
+                        older == null ? put.key().sharedArray() : older.key(),
+                        put.value().sharedArray(),
+                        put.modRevision(),
+                        put.createRevision(),
+                        put.version(),
+                        put.leaseId(),
+                        older),
+                true);
+    }
+
+    /** Adds the deletion of a key, whose put a compaction may have removed. */
+    public void delete(Bytes key, long modRevision) {
+        advanceTo(modRevision);
+        Version older = builder.newestVersion(keyOf(key));
+        builder.addVersion(
+                Version.tombstone(older == null ? key.sharedArray() : older.key(), modRevision, older), true);
+    }
+
+    /** Notes that the store has reached a revision, with or without a change. */
+    public void advanceTo(long reached) {
+        if (reached < revision || reached > RevisionClock.ABOVE_MAX) {
+            throw new MalformedDataException(
+                    "the revision " + reached + " is not between " + revision + " and " + RevisionClock.ABOVE_MAX);
+        }
+        revision = reached;
+    }
+
+    /**
+     * Returns the keyspace; this object must not be used afterwards.
+     *
+     * @param compactedRevision -1 if there was no compaction. One that the other store had only begun is finished. It
+     *     may have removed the last changes, so the revision is at least this one
+     */
+    public Keyspace finish(long compactedRevision) {
+        advanceTo(Math.max(revision, compactedRevision));
+        State state = builder.build(new StateHeader(0, 0, revision, -1, grants, 0));
+        Keyspace keyspace = new Keyspace(state, false);
+        if (compactedRevision >= 0) {
+            keyspace.apply(1, 1, Request.of(new Command.Compact(compactedRevision)));
+            new Trimmer(state).trim(Integer.MAX_VALUE);
+        }
+        for (Version newest : state.newestVersions()) {
+            if (newest.leaseId() != 0 && state.lease(newest.leaseId()).isEmpty()) {
+                throw new MalformedDataException("the key " + Bytes.owning(newest.key()) + " is on the lease "
+                        + Long.toHexString(newest.leaseId()) + ", which does not exist, so it would never end");
+            }
+        }
+        return keyspace;
+    }
+
+    private byte[] keyOf(Bytes key) {
+        if (key.isEmpty()) {
+            throw new MalformedDataException("the change at revision " + revision + " has no key");
+        }
+        return key.sharedArray();
+    }
+}

@@ -1,0 +1,52 @@
+package io.mandate.server.backup.etcd;
+
+import io.mandate.keyspace.KeyspaceImport;
+import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyValue;
+import io.mandate.keyspace.api.MalformedDataException;
+import java.nio.ByteBuffer;
+
+/**
+ * The entries of the bucket {@code key}, which are the changes of keys. Each is filed under its revision, an underscore
+ * and its place within the revision, both as 8 bytes with the highest first. A {@code t} after them marks a deletion.
+ */
+final class EtcdKeys {
+    private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
+
+    private EtcdKeys() {}
+
+    static void add(Bytes place, Bytes record, KeyspaceImport keyspace) {
+        long revision = revision(place);
+        boolean deletes = place.size() > REVISION_BYTES;
+        if (deletes && (place.size() > REVISION_BYTES + 1 || place.sharedArray()[REVISION_BYTES] != 't')) {
+            throw new UnknownContentException("the mark of the change " + place);
+        }
+        if (record.isEmpty() && !deletes) {
+            keyspace.advanceTo(revision); // what 'etcdutl snapshot restore --bump-revision' leaves
+            return;
+        }
+        String name = "the change at revision " + revision;
+        io.mandate.etcdapi.KeyValue change = Records.parse(io.mandate.etcdapi.KeyValue.parser(), record, name);
+        if (deletes) {
+            keyspace.delete(Records.bytes(change.getKey()), revision);
+            return;
+        }
+        if (change.getModRevision() != revision) {
+            throw new MalformedDataException(name + " says that it is of revision " + change.getModRevision());
+        }
+        keyspace.put(new KeyValue(
+                Records.bytes(change.getKey()),
+                Records.bytes(change.getValue()),
+                change.getCreateRevision(),
+                revision,
+                change.getVersion(),
+                change.getLease()));
+    }
+
+    static long revision(Bytes place) {
+        if (place.size() < REVISION_BYTES || place.sharedArray()[Long.BYTES] != '_') {
+            throw new MalformedDataException(place + " stands where a revision belongs");
+        }
+        return ByteBuffer.wrap(place.sharedArray()).getLong();
+    }
+}
