@@ -42,6 +42,8 @@
     <module>library/stores/zookeeper</module>
     <module>library/stores/consul</module>
     <module>library/stores/azure</module>
+    <module>library/stores/mongodb</module>
+    <module>library/guards/kafka</module>
     <module>library/integrations/micrometer</module>
     <module>library/integrations/shedlock</module>
     <module>library/integrations/shedlock-conformance</module>
@@ -65,6 +67,7 @@
     <module>examples/kotlin</module>
     <module>examples/partitioned</module>
     <module>examples/own-guard</module>
+    <module>examples/outbox</module>
     <module>examples/spring-boot</module>
     <module>examples/spring-boot-3</module>
     <module>examples</module>
@@ -98,6 +101,8 @@
     <zookeeper.version>3.9.5</zookeeper.version>
     <!-- The one that this ZooKeeper brings. -->
     <zookeeper.netty.version>4.1.130.Final</zookeeper.netty.version>
+    <mongodb-driver.version>5.15.0</mongodb-driver.version>
+    <kafka.version>4.4.0</kafka.version>
     <shedlock.version>7.10.1</shedlock.version>
     <!-- The Spring modules are compiled with the older line and tested with both, each with the Logback it brings. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
@@ -130,6 +135,8 @@
     <integrationExcludedGroups>servers | long</integrationExcludedGroups>
     <!-- Classes of tests run side by side in so many JVMs: half of them wait for something most of the time. -->
     <test.jvms>2</test.jvms>
+    <!-- A JVM that takes longer is ended, and its threads are dumped beside the reports: no test hangs the build. -->
+    <test.jvmSecondsMax>2100</test.jvmSecondsMax>
     <!-- What tests print stands beside their reports, in files that end in "-output.txt"; long runs show it. -->
     <test.outputToFile>true</test.outputToFile>
     <test.jvmOptions>-Xmx1g -Djava.net.preferIPv4Stack=true -Dio.netty.leakDetection.level=paranoid</test.jvmOptions>
@@ -152,6 +159,9 @@
     <postgres.platform>linux-amd64</postgres.platform>
     <mariadb-client.version>4.0.0</mariadb-client.version>
     <mysql-connector.version>9.7.0</mysql-connector.version>
+    <spanner-jdbc.version>2.44.0</spanner-jdbc.version>
+    <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
+    <mssql-jdbc.version>13.6.2.jre11</mssql-jdbc.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <dropwizard-metrics.version>4.2.39</dropwizard-metrics.version>
     <snappy.version>1.1.10.12</snappy.version>
@@ -582,6 +592,7 @@
             <useModulePath>false</useModulePath>
             <skipTests>${skipUnitTests}</skipTests>
             <forkCount>${test.jvms}</forkCount>
+            <forkedProcessTimeoutInSeconds>${test.jvmSecondsMax}</forkedProcessTimeoutInSeconds>
             <redirectTestOutputToFile>${test.outputToFile}</redirectTestOutputToFile>
             <argLine>@{coverage.jvmOptions} ${test.jvmOptions} ${test.compilerOptions}</argLine>
             <systemPropertyVariables>
@@ -599,6 +610,7 @@
             <useModulePath>false</useModulePath>
             <skipITs>${skipTests}</skipITs>
             <forkCount>${test.jvms}</forkCount>
+            <forkedProcessTimeoutInSeconds>${test.jvmSecondsMax}</forkedProcessTimeoutInSeconds>
             <redirectTestOutputToFile>${test.outputToFile}</redirectTestOutputToFile>
             <argLine>@{coverage.jvmOptions} ${test.jvmOptions} ${test.compilerOptions}</argLine>
             <systemPropertyVariables>
@@ -920,6 +932,7 @@
         <integrationGroups>long</integrationGroups>
         <integrationExcludedGroups />
         <test.jvms>1</test.jvms>
+        <test.jvmSecondsMax>0</test.jvmSecondsMax>
         <test.compilerOptions />
         <test.outputToFile>false</test.outputToFile>
       </properties>

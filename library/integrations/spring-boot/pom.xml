@@ -93,6 +93,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-store-mongodb</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
       <optional>true</optional>
@@ -157,6 +162,11 @@
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -34,6 +34,10 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-testkit</artifactId>
       <scope>test</scope>

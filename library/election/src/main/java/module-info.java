@@ -20,6 +20,7 @@ module io.mandate.election {
     exports io.mandate.election.guard.jdbc;
     exports io.mandate.election.partition;
     exports io.mandate.election.spi;
+    exports io.mandate.election.spi.jdbc;
     exports io.mandate.election.spi.retry;
     exports io.mandate.election.store;
     exports io.mandate.election.store.records;

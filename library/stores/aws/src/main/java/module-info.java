@@ -3,11 +3,15 @@
 @SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
 module io.mandate.store.aws {
     requires transitive io.mandate.election;
+    requires transitive software.amazon.awssdk.auth;
     requires transitive software.amazon.awssdk.awscore;
     requires transitive software.amazon.awssdk.core;
     requires io.netty.common;
     requires io.netty.transport;
+    requires org.slf4j;
     requires software.amazon.awssdk.http.nio.netty;
+    requires software.amazon.awssdk.identity.spi;
+    requires software.amazon.awssdk.profiles;
     requires software.amazon.awssdk.regions;
     requires software.amazon.awssdk.utils;
     requires static transitive org.jspecify;

@@ -2,6 +2,7 @@
 module io.mandate.store.consul {
     requires transitive io.mandate.election;
     requires io.mandate.store.support;
+    requires org.slf4j;
     requires static transitive org.jspecify;
 
     exports io.mandate.store.consul;

@@ -3,10 +3,16 @@
 @SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
 module io.mandate.store.s3 {
     requires transitive io.mandate.election;
+    requires transitive software.amazon.awssdk.auth;
     requires transitive software.amazon.awssdk.services.s3;
     requires io.mandate.store.aws;
     requires software.amazon.awssdk.awscore;
     requires software.amazon.awssdk.core;
+    requires software.amazon.awssdk.http;
+    requires software.amazon.awssdk.http.auth.aws;
+    requires software.amazon.awssdk.http.auth.spi;
+    requires software.amazon.awssdk.identity.spi;
+    requires software.amazon.awssdk.utils;
     requires static transitive org.jspecify;
 
     exports io.mandate.store.s3;

@@ -68,7 +68,16 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
     @Tag("long")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void electionsGoOnThroughFailoversAndRepeatNoToken() throws Exception {
-        int rounds = Integer.getInteger(ROUNDS, ROUNDS_DEFAULT);
+        failOverUnderElections(Integer.getInteger(ROUNDS, rounds()));
+    }
+
+    /** How many rounds the long test has, unless the system property is set. */
+    protected int rounds() {
+        return ROUNDS_DEFAULT;
+    }
+
+    /** Runs the rounds of the long test, for a shorter test of your own. */
+    protected final void failOverUnderElections(int rounds) throws Exception {
         String prefix =
                 "failover/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/";
         List<LeaseStore> stores = new ArrayList<>();
@@ -105,9 +114,11 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
             assertThat(repeated).as("terms with the token of an earlier one").isEmpty();
             report(rounds + " rounds, " + terms.size() + " terms", all);
         } finally {
-            CompletableFuture.allOf(
-                            candidates.stream().map(Election::closeAsync).toArray(CompletableFuture<?>[]::new))
-                    .join();
+            CompletableFuture<Void> closed = CompletableFuture.allOf(
+                    candidates.stream().map(Election::closeAsync).toArray(CompletableFuture<?>[]::new));
+            // Or each leader would be waited for until its drain timeout.
+            generation.end.countDown();
+            closed.join();
             stores.forEach(LeaseStore::close);
         }
     }

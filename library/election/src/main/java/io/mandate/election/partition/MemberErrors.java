@@ -1,6 +1,7 @@
 package io.mandate.election.partition;
 
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,7 +28,13 @@ final class MemberErrors {
     void log(String event, Throwable cause) {
         String reason = String.valueOf(cause.getMessage());
         if (!reason.equals(reasons.put(event, reason))) {
-            LOG.error("{} workload={} member={} cause=\"{}\"", event, workload, member, reason, cause);
+            LOG.error(
+                    "{} workload={} member={} cause=\"{}\"",
+                    event,
+                    LogText.word(workload),
+                    LogText.word(member),
+                    LogText.escaped(reason),
+                    cause);
         }
     }
 

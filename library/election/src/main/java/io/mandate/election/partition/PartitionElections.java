@@ -6,6 +6,7 @@ import io.mandate.election.Term;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.WorkThreads;
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -99,7 +100,7 @@ final class PartitionElections {
         if (early && cause != null && !(cause instanceof CancellationException)) {
             LOG.error(
                     "partition-work-failed workload={} partition={}",
-                    options.keys().workload(),
+                    LogText.word(options.keys().workload()),
                     partition,
                     cause);
         }
@@ -113,7 +114,7 @@ final class PartitionElections {
                 .exceptionally(failure -> {
                     LOG.error(
                             "standby-callback-failed workload={}",
-                            options.keys().workload(),
+                            LogText.word(options.keys().workload()),
                             failure);
                     return null;
                 });

@@ -11,6 +11,7 @@ import io.mandate.election.internal.membership.MembershipEvent;
 import io.mandate.election.internal.runtime.RuntimeAccess;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.WorkThreads;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Watch;
@@ -108,13 +109,17 @@ public final class PartitionMembership implements AutoCloseable {
     private final class Registered implements MemberRegistration.Listener {
         @Override
         public void registered() {
-            LOG.info("member-joined workload={} member={}", keys.workload(), options.member());
+            LOG.info(
+                    "member-joined workload={} member={}",
+                    LogText.word(keys.workload()),
+                    LogText.word(options.member()));
             on(new MembershipEvent.Registered());
         }
 
         @Override
         public void unregistered() {
-            LOG.warn("member-lost workload={} member={}", keys.workload(), options.member());
+            LOG.warn(
+                    "member-lost workload={} member={}", LogText.word(keys.workload()), LogText.word(options.member()));
             on(new MembershipEvent.Unregistered());
         }
     }
@@ -182,7 +187,11 @@ public final class PartitionMembership implements AutoCloseable {
     private void refuse(int partitions) {
         String why = "workload " + keys.workload() + " has " + partitions + " partitions, not " + options.partitions()
                 + ": give every member the same number; for another number, use another workload name";
-        LOG.error("member-refused workload={} member={} cause=\"{}\"", keys.workload(), options.member(), why);
+        LOG.error(
+                "member-refused workload={} member={} cause=\"{}\"",
+                LogText.word(keys.workload()),
+                LogText.word(options.member()),
+                LogText.escaped(why));
         options.executor().execute(() -> joined.completeExceptionally(new IllegalStateException(why)));
         closeAsync();
     }
@@ -204,7 +213,10 @@ public final class PartitionMembership implements AutoCloseable {
             }
             errors.solved("plan-too-long");
             if (result instanceof CasResult.Written) {
-                LOG.info("plan-written workload={} by={}", keys.workload(), options.member());
+                LOG.info(
+                        "plan-written workload={} by={}",
+                        LogText.word(keys.workload()),
+                        LogText.word(options.member()));
             }
             on(new MembershipEvent.PlanAnswered(effect.attempt()));
         });
@@ -222,7 +234,7 @@ public final class PartitionMembership implements AutoCloseable {
 
     /** Runs on any thread, since the loop may have ended with the last election. */
     private void end() {
-        LOG.info("member-left workload={} member={}", keys.workload(), options.member());
+        LOG.info("member-left workload={} member={}", LogText.word(keys.workload()), LogText.word(options.member()));
         options.runtime().endLoop(loop);
         options.executor().execute(() -> {
             joined.completeExceptionally(new CancellationException("the member left before it had joined"));

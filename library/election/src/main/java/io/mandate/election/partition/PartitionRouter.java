@@ -6,6 +6,7 @@ import io.mandate.election.internal.plan.PartitionHash;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees;
@@ -148,9 +149,12 @@ public final class PartitionRouter implements AutoCloseable {
     /** Logs once for each outage, in which the owners may be out of date. */
     private void logOutage(@Nullable Throwable failure) {
         if (failure != null && failuresInARow == 0) {
-            LOG.warn("router-unanswered workload={} cause=\"{}\"", keys.workload(), failure.getMessage());
+            LOG.warn(
+                    "router-unanswered workload={} cause=\"{}\"",
+                    LogText.word(keys.workload()),
+                    LogText.escaped(failure.getMessage()));
         } else if (failure == null && failuresInARow > 0) {
-            LOG.info("router-answered workload={}", keys.workload());
+            LOG.info("router-answered workload={}", LogText.word(keys.workload()));
         }
     }
 

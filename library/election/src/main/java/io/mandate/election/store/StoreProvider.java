@@ -8,7 +8,7 @@ import java.util.List;
  * adapter names its provider in {@code META-INF/services} and in its module declaration. {@link Stores} finds it.
  */
 public interface StoreProvider {
-    /** What the addresses begin with, up to the first colon: lower-case letters, digits and hyphens. */
+    /** What the addresses begin with, up to the first colon: lower-case letters, digits, hyphens and plus signs. */
     List<String> schemes();
 
     /** An address with the parts that it must have and may have, for help and for messages. */

@@ -72,6 +72,18 @@ class EmulatedLeasesTest {
     }
 
     @Test
+    void aClientThatLosesEveryRaceForTheProbesStillStarts() {
+        MemoryRecords records = table.connect();
+        MemoryRecords rival = table.connect();
+        AtomicInteger lost = new AtomicInteger();
+        records.beforeReads(name -> records.beforeNextWrite(() ->
+                rival.compareAndSet(name, get(rival.read(name)).version(), "rival " + lost.incrementAndGet(), "")));
+
+        assertThat(get(emulatedLeases(records, observing, 3).read("e/k"))).isEmpty();
+        assertThat(lost).hasValueGreaterThan(1);
+    }
+
+    @Test
     void anExceptionOfTheRecordStoreFailsTheStageWithItsClassAndMethod() {
         holderRecords.beforeReads(name -> {
             throw new NoClassDefFoundError("com/acme/Driver");

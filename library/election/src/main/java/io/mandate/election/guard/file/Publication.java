@@ -2,6 +2,7 @@ package io.mandate.election.guard.file;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.spi.retry.LogText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -131,7 +132,7 @@ final class Publication {
         } catch (IOException | RuntimeException failed) {
             LOG.warn(
                     "file-not-tidied file={} version={}: old versions may be left, and the plain file may be old",
-                    directory.plain(),
+                    LogText.word(directory.plain()),
                     newest.version(),
                     failed);
         }
@@ -183,7 +184,7 @@ final class Publication {
             Files.move(copy, directory.plain(), StandardCopyOption.ATOMIC_MOVE);
             passed(WriteStep.COPIED);
         } catch (NoSuchFileException overtaken) {
-            LOG.debug("copy-overtaken file={}", directory.plain());
+            LOG.debug("copy-overtaken file={}", LogText.word(directory.plain()));
         }
     }
 
@@ -191,7 +192,7 @@ final class Publication {
         try {
             Files.deleteIfExists(file);
         } catch (IOException failed) {
-            LOG.warn("file-not-removed file={}: the next write removes it", file, failed);
+            LOG.warn("file-not-removed file={}: the next write removes it", LogText.word(file), failed);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.election.guard.file;
 
+import io.mandate.election.spi.retry.LogText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
@@ -233,7 +234,7 @@ final class VersionDirectory {
             Files.deleteIfExists(fresh.resolve(path(0).getFileName()));
             Files.deleteIfExists(fresh);
         } catch (DirectoryNotEmptyException beingMade) {
-            LOG.debug("directory-left-to-its-maker file={}", fresh);
+            LOG.debug("directory-left-to-its-maker file={}", LogText.word(fresh));
         }
     }
 }

@@ -17,6 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Guards an object behind HTTP, in an S3-compatible store or in an API that offers conditional requests.
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All writers of the object use a guard, and nobody deletes it: a deleted object has lost its token. Thread-safe.
  */
 public final class ObjectGuard extends ObjectGuardForwards implements Guard<ObjectDraft> {
+    private static final Logger LOG = LoggerFactory.getLogger(ObjectGuard.class);
+
     /** Null in a guard of the deprecated {@link ObjectGuardBuilder#build()}, whose calls name their objects. */
     private final @Nullable URI object;
 
@@ -60,16 +64,28 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
      * several simultaneous writes win. Call it at start, for each bucket or API.
      *
      * @param probe an object for this purpose only, on the same server; created if there is none, and kept. Several
-     *     processes may use the same
+     *     processes may use the same. If the server allows DELETE, four objects whose names begin with this one's are
+     *     written and deleted again, to test conditions on objects that are missing
      * @throws UnsafeServerException if the server does not; the message says what it did instead
      * @throws IllegalArgumentException if there is an object that is not a probe; it is left alone
      * @throws GuardException if the server cannot be reached or refuses
      */
     public void verifyPreconditions(URI probe) {
         try {
-            new PreconditionProof(wire, probe, ids).run();
+            report(new PreconditionProof(wire, probe, ids).run(), ObjectRequest.name(probe));
         } catch (InterruptedException interrupted) {
             throw interrupted(probe, interrupted);
+        }
+    }
+
+    private static void report(PreconditionProof.Verdict verdict, String probe) {
+        if (verdict == PreconditionProof.Verdict.REPLACES_MISSING_OBJECTS) {
+            LOG.warn(
+                    "if-match-on-missing-object-accepted probe={}: harmless while nobody deletes a guarded object; a"
+                            + " MinIO that does so also ignores conditions without a read quorum, so update it",
+                    probe);
+        } else if (verdict == PreconditionProof.Verdict.MISSING_OBJECTS_NOT_TESTED) {
+            LOG.info("missing-objects-not-tested probe={}: allow PUT and DELETE of names that begin with it", probe);
         }
     }
 
@@ -82,7 +98,8 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
     /**
      * The object as it is now; empty if there is none.
      *
-     * @throws GuardException if the server cannot be reached or refuses, or the object is larger than this guard reads
+     * @throws GuardException if the server cannot be reached or refuses, or says that there is no such bucket or
+     *     container, or the object is larger than this guard reads
      * @throws UnsafeServerException if the server gives no strong ETag
      */
     public Optional<StoredObject> read() {

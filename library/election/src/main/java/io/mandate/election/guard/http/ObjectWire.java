@@ -4,6 +4,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.spi.retry.Causes;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -17,7 +18,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Translates requests into HTTP, and responses into replies. Thread-safe. */
 final class ObjectWire {
@@ -50,6 +53,25 @@ final class ObjectWire {
                 .handle((response, failure) -> failure == null ? reply(request, response) : lost(request, failure));
         reply.whenComplete((done, cancelled) -> sent.cancel(true));
         return reply;
+    }
+
+    /** Deletes an object of a proof. False if the server does not say within the request timeout that it is gone. */
+    boolean delete(URI uri) throws InterruptedException {
+        CompletableFuture<HttpResponse<Void>> sent = null;
+        try {
+            HttpRequest.Builder http = HttpRequest.newBuilder(uri).DELETE();
+            signer.sign(http, ByteBuffer.allocate(0).asReadOnlyBuffer());
+            sent = client.sendAsync(http.build(), HttpResponse.BodyHandlers.discarding());
+            int status = sent.get(options.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
+                    .statusCode();
+            return status == 200 || status == 202 || status == 204 || status == 404;
+        } catch (ExecutionException | TimeoutException | RuntimeException unanswered) {
+            return false;
+        } finally {
+            if (sent != null) {
+                sent.cancel(true);
+            }
+        }
     }
 
     private HttpRequest http(ObjectRequest request) {
@@ -118,6 +140,12 @@ final class ObjectWire {
         if ((status >= 500 && status != 501) || status == 408 || status == 429) {
             boolean maybeApplied = request.upload() != null && status != 429;
             return new Reply.Lost(said(request, response), null, maybeApplied);
+        }
+        if (status == 404 && MissingBucket.isSaidBy(response)) {
+            return new Reply.Refused(new GuardException(
+                    "the bucket or container of " + ObjectRequest.name(request.uri())
+                            + " does not exist: create it, or correct the address",
+                    null));
         }
         return request.upload() == null
                 ? replyToRead(request, response)

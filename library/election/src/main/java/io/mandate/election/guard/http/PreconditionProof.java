@@ -23,6 +23,12 @@ final class PreconditionProof {
     /** A server that compares first and writes then mostly admits two of so many. */
     private static final int RACERS = 8;
 
+    /** A server that creates in two steps wins about every second race by luck. */
+    private static final int CREATIONS = 3;
+
+    /** MinIO closes a connection after a 412 without saying so, which may cost the next request its answer. */
+    private static final int LOSSES_MAX = 2;
+
     private static final String MARK = "mandate probe";
     private static final Content CONTENT =
             Content.utf8(MARK + ": made to find out whether this server honours conditions of writes\n");
@@ -39,11 +45,20 @@ final class PreconditionProof {
         this.random = random;
     }
 
-    void run() throws InterruptedException {
+    /** What was found out about a server that has passed. */
+    enum Verdict {
+        SOUND,
+        /** It accepts {@code If-Match} on an object that is missing, which matters only if objects are deleted. */
+        REPLACES_MISSING_OBJECTS,
+        /** No objects can be made and deleted beside the probe. */
+        MISSING_OBJECTS_NOT_TESTED
+    }
+
+    Verdict run() throws InterruptedException {
         for (int round = 1; round <= ROUNDS_MAX; round++) {
             long startNanos = System.nanoTime();
             if (prove()) {
-                return;
+                return proveOnMissingObjects();
             }
             TimeUnit.NANOSECONDS.sleep(Pauses.afterSpoiledRound(round, System.nanoTime() - startNanos, random));
         }
@@ -56,6 +71,9 @@ final class PreconditionProof {
     /** False if others wrote meanwhile. */
     private boolean prove() throws InterruptedException {
         Reply before = ask(ObjectRequest.read(probe));
+        if (before instanceof Reply.Missing && race(probe, null)) {
+            before = new Reply.Found(readWritten());
+        }
         String etag = before instanceof Reply.Found found ? requireProbe(found.version()) : null;
         ObjectRequest.Upload first = upload(etag);
         if (!isStored(first)) {
@@ -66,10 +84,7 @@ final class PreconditionProof {
             return false;
         }
         mustFail(upload(null), "If-None-Match: *", "although the object exists");
-        mustFail(
-                upload("\"" + Lineage.id(Lineage.randomBytes(random)) + "\""),
-                "If-Match",
-                "with an ETag that it never gave");
+        mustFail(upload(inventedETag()), "If-Match", "with an ETag that it never gave");
         ObjectRequest.Upload second = upload(one.object().etag());
         if (!isStored(second)) {
             return false;
@@ -84,7 +99,54 @@ final class PreconditionProof {
                             + " cannot be told apart: use ETags.OF_CONTENT");
         }
         mustFail(upload(one.object().etag()), "If-Match", "with the ETag of a version that was replaced");
-        return race(two.object().etag());
+        return race(probe, two.object().etag());
+    }
+
+    /** The probe stays, because others may use it. So this takes objects beside it, if it can delete them again. */
+    private Verdict proveOnMissingObjects() throws InterruptedException {
+        URI missing = besideProbe();
+        if (!delete(missing)) {
+            return Verdict.MISSING_OBJECTS_NOT_TESTED;
+        }
+        Reply replaced = send(new ObjectRequest(missing, upload(inventedETag())));
+        boolean tested = replaced instanceof Reply.Stored || replaced instanceof Reply.ConditionFailed;
+        boolean deleted = delete(missing);
+        for (int i = 0; i < CREATIONS && deleted; i++) {
+            URI created = besideProbe();
+            try {
+                tested &= race(created, null);
+            } finally {
+                deleted = delete(created);
+            }
+        }
+        if (replaced instanceof Reply.Stored) {
+            return Verdict.REPLACES_MISSING_OBJECTS;
+        }
+        return tested && deleted ? Verdict.SOUND : Verdict.MISSING_OBJECTS_NOT_TESTED;
+    }
+
+    private URI besideProbe() {
+        String query = probe.getRawQuery();
+        String path = probe.getRawPath().isEmpty() ? "/" : "";
+        return URI.create(name() + path + "-" + randomId() + (query == null ? "" : "?" + query));
+    }
+
+    /** The second attempt is for a connection that the server had closed. */
+    private boolean delete(URI uri) throws InterruptedException {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            if (wire.delete(uri)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private String inventedETag() {
+        return "\"" + randomId() + "\"";
+    }
+
+    private String randomId() {
+        return Lineage.id(Lineage.randomBytes(random));
     }
 
     private String requireProbe(Version version) {
@@ -98,6 +160,11 @@ final class PreconditionProof {
 
     /** Null if others wrote meanwhile. */
     private @Nullable Version readBack(ObjectRequest.Upload upload) throws InterruptedException {
+        Version version = readWritten();
+        return version.lineage().equals(upload.lineage()) ? version : null;
+    }
+
+    private Version readWritten() throws InterruptedException {
         Reply reply = ask(ObjectRequest.read(probe));
         if (!(reply instanceof Reply.Found found)) {
             throw new UnsafeServerException(
@@ -109,7 +176,7 @@ final class PreconditionProof {
                     name() + " was given back without the metadata it was written with: give a metadata"
                             + " prefix whose headers the server keeps");
         }
-        return version.lineage().equals(upload.lineage()) ? version : null;
+        return version;
     }
 
     private void mustFail(ObjectRequest.Upload upload, String condition, String why) throws InterruptedException {
@@ -121,20 +188,26 @@ final class PreconditionProof {
         }
     }
 
-    private boolean race(String etag) throws InterruptedException {
+    /**
+     * Whether one of several writers won.
+     *
+     * @param etag null for a race to create the object
+     */
+    private boolean race(URI uri, @Nullable String etag) throws InterruptedException {
         List<CompletableFuture<Reply>> racers = new ArrayList<>();
         for (int i = 0; i < RACERS; i++) {
-            racers.add(wire.send(new ObjectRequest(probe, upload(etag))));
+            racers.add(wire.send(new ObjectRequest(uri, upload(etag))));
         }
         int winners = 0;
         for (CompletableFuture<Reply> racer : racers) {
             winners += ObjectExchange.await(racer) instanceof Reply.Stored ? 1 : 0;
         }
         if (winners > 1) {
-            throw new UnsafeServerException(
-                    winners + " of " + RACERS + " writes at once to " + name() + ", all conditional on"
-                            + " the same ETag, took effect: the server compares and writes in two steps; use "
-                            + "one that does so in one");
+            throw new UnsafeServerException(winners + " of " + RACERS + " writes at once to " + ObjectRequest.name(uri)
+                    + ", all conditional on "
+                    + (etag == null ? "If-None-Match: *" : "the same ETag")
+                    + ", took effect: the server compares and writes in two steps; use "
+                    + "one that does so in one");
         }
         return winners == 1;
     }
@@ -144,12 +217,22 @@ final class PreconditionProof {
     }
 
     private ObjectRequest.Upload upload(@Nullable String etag) {
-        Lineage lineage = Lineage.ABSENT.then(Lineage.id(Lineage.randomBytes(random)));
+        Lineage lineage = Lineage.ABSENT.then(randomId());
         return new ObjectRequest.Upload(CONTENT, DoneOperations.NONE, FENCE, lineage, etag);
     }
 
-    private Reply ask(ObjectRequest request) throws InterruptedException {
+    /** A write that its own first copy makes fail only spoils a round. */
+    private Reply send(ObjectRequest request) throws InterruptedException {
         Reply reply = ObjectExchange.await(wire.send(request));
+        for (int losses = 1; reply instanceof Reply.Lost && losses <= LOSSES_MAX; losses++) {
+            TimeUnit.NANOSECONDS.sleep(Pauses.afterLoss(losses, random));
+            reply = ObjectExchange.await(wire.send(request));
+        }
+        return reply;
+    }
+
+    private Reply ask(ObjectRequest request) throws InterruptedException {
+        Reply reply = send(request);
         if (reply instanceof Reply.Refused refused) {
             throw refused.problem();
         }

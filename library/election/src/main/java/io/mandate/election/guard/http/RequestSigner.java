@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Adds credentials to a request: an {@code Authorization} header with a bearer token, or the headers of AWS Signature
- * Version 4.
+ * Version 4, for which {@code mandate-store-s3} has {@code S3Signer}.
  *
  * <p>The guard calls it once for each request that it sends, repetitions included, so that dates are fresh. It must be
  * thread-safe and must not wait. The caller of the guard gets what it throws.
@@ -16,7 +16,7 @@ public interface RequestSigner {
      * Signs one request.
      *
      * @param request complete but for the signature; {@code request.copy().build()} shows its method, URI and headers
-     * @param body what will be sent, for its hash; read-only, and empty for a GET
+     * @param body what will be sent, for its hash; read-only, and empty for a GET or DELETE
      */
     void sign(HttpRequest.Builder request, ByteBuffer body);
 }

@@ -3,6 +3,7 @@ package io.mandate.election.guard.jdbc;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -119,7 +120,7 @@ final class Attempt {
                 "the database aborted the transaction after an error that the work caught"
                         + (caught == null ? "" : " (" + SqlFailures.summary(caught) + ")")
                         + "; let the exception pass, or set a savepoint before the statement and roll back to it",
-                caught == null ? null : caught.getSQLState(),
+                caught == null ? null : SqlStates.of(caught),
                 caught);
     }
 }

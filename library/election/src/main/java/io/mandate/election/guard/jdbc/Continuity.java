@@ -21,6 +21,7 @@ final class Continuity {
     private boolean anchored;
     private @Nullable Savepoint savepoint;
     private boolean inDoubt;
+    private Dialect dialect = Dialect.OTHER;
     private @Nullable String transactionBefore;
 
     Continuity(Connection connection) {
@@ -32,7 +33,8 @@ final class Continuity {
         if (anchored) {
             return;
         }
-        if (Dialect.of(connection) == Dialect.MYSQL) {
+        dialect = Dialect.exactlyOf(connection);
+        if (dialect == Dialect.MYSQL) {
             // As text: outside of a transaction MariaDB's driver skips the rollback to a savepoint without an error.
             execute("SAVEPOINT " + SAVEPOINT);
         } else if (connection.getMetaData().supportsSavepoints()) {
@@ -69,8 +71,11 @@ final class Continuity {
         }
         if (transactionBefore != null) {
             inDoubt = false;
-        } else if (Dialect.of(connection) == Dialect.MYSQL) {
+        } else if (dialect == Dialect.MYSQL) {
             execute("RELEASE SAVEPOINT " + SAVEPOINT);
+            inDoubt = false;
+        } else if (dialect == Dialect.COCKROACHDB && savepoint != null) {
+            connection.releaseSavepoint(savepoint);
             inDoubt = false;
         }
     }
@@ -85,7 +90,7 @@ final class Continuity {
                 connection.rollback(savepoint);
                 return true;
             }
-            if (Dialect.of(connection) == Dialect.MYSQL) {
+            if (dialect == Dialect.MYSQL) {
                 execute("ROLLBACK TO SAVEPOINT " + SAVEPOINT);
                 return true;
             }
@@ -97,7 +102,7 @@ final class Continuity {
 
     /** The id of the transaction; null if the database does not tell it. */
     private @Nullable String transaction() throws SQLException {
-        String sql = switch (Dialect.of(connection)) {
+        String sql = switch (dialect) {
             case POSTGRESQL -> "SELECT txid_current()";
             case H2 -> "SELECT COALESCE(TRANSACTION_ID(), 'none')";
             default -> "";

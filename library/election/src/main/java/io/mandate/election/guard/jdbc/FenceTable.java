@@ -2,7 +2,7 @@ package io.mandate.election.guard.jdbc;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
-import io.mandate.election.guard.Guard;
+import io.mandate.election.spi.jdbc.RowCount;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -56,14 +56,6 @@ final class FenceTable {
         this.lockTimeout = options.lockTimeout();
     }
 
-    static String definition(String table) {
-        return "CREATE TABLE IF NOT EXISTS " + table + " ("
-                + "resource VARCHAR(" + Guard.NAME_CHARS_MAX + ") NOT NULL PRIMARY KEY, "
-                + "election VARCHAR(256) NOT NULL, "
-                + "token BIGINT NOT NULL, "
-                + "version BIGINT NOT NULL)";
-    }
-
     /**
      * Locks the row until the transaction ends, and writes the term's token into it.
      *
@@ -88,7 +80,7 @@ final class FenceTable {
         String table = schema.table(connection, NAME);
         Mark mark;
         try (PreparedStatement statement =
-                connection.prepareStatement("SELECT version FROM " + table + " WHERE resource = ?")) {
+                connection.prepareStatement("SELECT version FROM " + table + whereResource(connection))) {
             statement.setString(1, resource);
             try (ResultSet row = statement.executeQuery()) {
                 if (!row.next()) {
@@ -97,8 +89,8 @@ final class FenceTable {
                 mark = Mark.next(row.getLong(1) % STRIDE);
             }
         }
-        try (PreparedStatement statement =
-                connection.prepareStatement("UPDATE " + table + " SET version = version + ? WHERE resource = ?")) {
+        try (PreparedStatement statement = connection.prepareStatement(
+                "UPDATE " + table + " SET version = version + ?" + whereResource(connection))) {
             statement.setLong(1, STRIDE - mark.outer() + mark.own());
             statement.setString(2, resource);
             statement.executeUpdate();
@@ -112,15 +104,20 @@ final class FenceTable {
      * @return false if the row does not have it
      */
     boolean unmark(Connection connection, Term term, Mark mark) throws SQLException {
-        String sql = "UPDATE " + schema.table(connection, NAME)
-                + " SET version = version + ? WHERE resource = ? AND token = ? AND " + lowBits(connection) + " = ?";
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        String sql = "UPDATE " + schema.table(connection, NAME) + " SET version = version + ?"
+                + whereResource(connection) + " AND token = ? AND " + lowBits(connection) + " = ?";
+        RowCount count = Dialect.of(connection).rowCount();
+        try (PreparedStatement statement = connection.prepareStatement(count.text(sql))) {
             statement.setLong(1, STRIDE - mark.own() + mark.outer());
             statement.setString(2, resource);
             statement.setLong(3, term.token());
             statement.setLong(4, mark.own());
-            return executeWithin(statement) > 0;
+            return executeWithin(statement, count) > 0;
         }
+    }
+
+    static String whereResource(Connection connection) throws SQLException {
+        return " WHERE " + Dialect.of(connection).resource() + " = ?";
     }
 
     private static String lowBits(Connection connection) throws SQLException {
@@ -130,6 +127,7 @@ final class FenceTable {
     /** The version becomes the sum of an expression and a step. */
     private void advance(Connection connection, Term term, String base, long step) throws SQLException {
         String table = schema.table(connection, NAME);
+        long startNanos = System.nanoTime();
         try {
             if (update(connection, table, term, base, step) == 0) {
                 refuseOrInsert(connection, table, term, step);
@@ -141,7 +139,7 @@ final class FenceTable {
                                 + resource + " in " + table + " within " + lockTimeout.toSeconds()
                                 + " s; end it, have the database end idle transactions (idleTransactionTimeout), or"
                                 + " raise the lock timeout; a write that began within the work of another one waits"
-                                + " for itself: use the connection that the work was given",
+                                + " for itself: use the connection that the work was given" + ifCutShort(startNanos),
                         failure.getSQLState(),
                         failure);
             }
@@ -149,21 +147,30 @@ final class FenceTable {
         }
     }
 
+    private String ifCutShort(long startNanos) {
+        Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+        return waited.compareTo(lockTimeout) >= 0
+                ? ""
+                : "; the database ended the wait after " + waited.toMillis()
+                        + " ms by a limit of its own, such as lock_timeout or busy_timeout: raise that too";
+    }
+
     private int update(Connection connection, String table, Term term, String base, long step) throws SQLException {
-        String sql = "UPDATE " + table + " SET token = ?, version = " + base
-                + " + ? WHERE resource = ? AND election = ? AND token <= ?";
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        String sql = "UPDATE " + table + " SET token = ?, version = " + base + " + ?" + whereResource(connection)
+                + " AND election = ? AND token <= ?";
+        RowCount count = Dialect.of(connection).rowCount();
+        try (PreparedStatement statement = connection.prepareStatement(count.text(sql))) {
             statement.setLong(1, term.token());
             statement.setLong(2, step);
             statement.setString(3, resource);
             statement.setString(4, term.election());
             statement.setLong(5, term.token());
-            return executeWithin(statement);
+            return executeWithin(statement, count);
         }
     }
 
     private void refuseOrInsert(Connection connection, String table, Term term, long version) throws SQLException {
-        String sql = "SELECT election, token FROM " + table + " WHERE resource = ?";
+        String sql = "SELECT election, token FROM " + table + whereResource(connection);
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setString(1, resource);
             try (ResultSet row = statement.executeQuery()) {
@@ -190,13 +197,15 @@ final class FenceTable {
     }
 
     private void insert(Connection connection, String table, Term term, long version) throws SQLException {
-        String sql = "INSERT INTO " + table + " (resource, election, token, version) VALUES (?, ?, ?, ?)";
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        String sql = "INSERT INTO " + table + " (" + Dialect.of(connection).resource()
+                + ", election, token, version) VALUES (?, ?, ?, ?)";
+        RowCount count = Dialect.of(connection).rowCount();
+        try (PreparedStatement statement = connection.prepareStatement(count.text(sql))) {
             statement.setString(1, resource);
             statement.setString(2, term.election());
             statement.setLong(3, term.token());
             statement.setLong(4, version);
-            executeWithin(statement);
+            executeWithin(statement, count);
         } catch (SQLException failure) {
             if (SqlFailures.isIntegrityViolation(failure)) {
                 throw changedMeanwhile(table, failure);
@@ -206,11 +215,11 @@ final class FenceTable {
     }
 
     /** Restores the query timeout, which some drivers (H2) keep for the whole connection. */
-    private int executeWithin(PreparedStatement statement) throws SQLException {
+    private int executeWithin(PreparedStatement statement, RowCount count) throws SQLException {
         int before = statement.getQueryTimeout();
         statement.setQueryTimeout((int) lockTimeout.toSeconds());
         try {
-            return statement.executeUpdate();
+            return count.execute(statement);
         } finally {
             statement.setQueryTimeout(before);
         }

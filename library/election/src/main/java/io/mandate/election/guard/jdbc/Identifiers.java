@@ -42,17 +42,22 @@ final class Identifiers {
     private final DatabaseMetaData metaData;
     private final String quote;
     private final Stored unquotedAre;
+    private final boolean escapesByBackslash;
 
-    private Identifiers(Connection connection, DatabaseMetaData metaData, String quote, Stored unquotedAre) {
+    private Identifiers(Connection connection, DatabaseMetaData metaData, String quote, Stored unquotedAre)
+            throws SQLException {
         this.connection = connection;
         this.metaData = metaData;
         this.quote = quote;
         this.unquotedAre = unquotedAre;
+        this.escapesByBackslash = Dialect.of(connection) == Dialect.SPANNER;
     }
 
     static Identifiers of(Connection connection) throws SQLException {
         DatabaseMetaData metaData = connection.getMetaData();
-        String quote = metaData.getIdentifierQuoteString();
+        // Spanner's driver reports GoogleSQL's quote for both of its dialects.
+        String quote =
+                Dialect.of(connection) == Dialect.SPANNER_POSTGRESQL ? "\"" : metaData.getIdentifierQuoteString();
         if (quote == null || quote.isBlank()) {
             throw new SQLFeatureNotSupportedException("the driver of " + metaData.getDatabaseProductName()
                     + " reports no quote for identifiers, without which names cannot be used as they are written:"
@@ -66,7 +71,10 @@ final class Identifiers {
 
     /** For a statement. */
     String quoted(String identifier) {
-        return quote + identifier.replace(quote, quote + quote) + quote;
+        String escaped = escapesByBackslash
+                ? identifier.replace("\\", "\\\\").replace(quote, "\\" + quote)
+                : identifier.replace(quote, quote + quote);
+        return quote + escaped + quote;
     }
 
     /** Whether {@code "State"} and {@code "state"} are two columns. */

@@ -10,7 +10,6 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * {@value FenceTable#NAME} where its token is not larger, which locks the row; the work; {@code requireValid} again;
  * check in that row that the database has not rolled back meanwhile; commit. The two checks of the term avoid useless
  * work; the row decides, at READ COMMITTED, REPEATABLE READ and SERIALIZABLE alike. A transaction that lost against
- * another one (SQLState 40001 or 40P01) runs again, comparison and work, up to {@value #TRIES_MAX} times.
+ * another one (SQLState 40001 or 40P01, or a vendor's code for the same) runs again, comparison and work, up to
+ * {@value #TRIES_MAX} times.
  *
  * <h2>The lent connection</h2>
  *
@@ -62,9 +62,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     private static final long PAUSE_MILLIS_FIRST = 4;
     private static final long PAUSE_MILLIS_MAX = 250;
 
-    /** When several processes start together, all but one may lose a race in the catalogue, each time. */
-    private static final int CREATE_TRIES_MAX = 20;
-
     private final DataSource dataSource;
     private final JdbcGuardOptions options;
     private final GuardSchema schema;
@@ -97,51 +94,14 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * @throws GuardException if the database refuses
      */
     public void createTables() {
-        if (hasTables()) {
-            return;
+        try {
+            new TableCreation(dataSource, schema).run();
+        } catch (SQLException failure) {
+            throw new GuardException(
+                    "the tables of the guard of " + options.resource() + " could not be created: "
+                            + failure.getMessage() + "; create them by a migration",
+                    failure);
         }
-        for (int tries = 1; ; tries++) {
-            try (Transaction transaction = Transaction.begin(dataSource, null)) {
-                for (String definition : definitions(transaction.connection())) {
-                    try (Statement statement = transaction.connection().createStatement()) {
-                        statement.execute(definition);
-                    }
-                }
-                transaction.commit();
-                return;
-            } catch (SQLException failure) {
-                if (!SqlFailures.isLostCreation(failure) || tries == CREATE_TRIES_MAX) {
-                    throw new GuardException(
-                            "the tables of the guard of " + options.resource() + " could not be created: "
-                                    + failure.getMessage() + "; create them by a migration",
-                            failure);
-                }
-            }
-        }
-    }
-
-    /** {@code IF NOT EXISTS} needs the right to create, also if there is nothing to create. */
-    private boolean hasTables() {
-        try (Transaction transaction = Transaction.begin(dataSource, null);
-                Statement statement = transaction.connection().createStatement()) {
-            for (String table : List.of(FenceTable.NAME, OperationTable.NAME)) {
-                statement.execute(
-                        "SELECT token FROM " + schema.table(transaction.connection(), table) + " WHERE 1 = 0");
-            }
-            return true;
-        } catch (SQLException missing) {
-            return false;
-        }
-    }
-
-    private List<String> definitions(Connection connection) throws SQLException {
-        // Its default treats ids as the same that differ in case.
-        String suffix = Dialect.of(connection) == Dialect.MYSQL
-                ? " ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin"
-                : "";
-        return List.of(
-                FenceTable.definition(schema.table(connection, FenceTable.NAME)) + suffix,
-                OperationTable.definition(schema.table(connection, OperationTable.NAME)) + suffix);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.mandate.election.guard.jdbc;
 import io.mandate.election.Term;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.spi.jdbc.RowCount;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -137,10 +138,11 @@ public final class JdbcRow {
             throws SQLException {
         boolean sent = false;
         int rows = -1;
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+        RowCount count = Dialect.of(connection).rowCount();
+        try (PreparedStatement statement = connection.prepareStatement(count.text(sql))) {
             set(statement, parameters);
             sent = true;
-            rows = statement.executeUpdate();
+            rows = count.execute(statement);
         } catch (SQLException | RuntimeException failure) {
             if (!commits
                     || !sent

@@ -74,16 +74,22 @@ final class Loan {
         if (text.effect() == SqlText.Effect.ENDS_TRANSACTION) {
             throw LentObject.refusal("execute " + text.name());
         }
-        if (text.effect() == SqlText.Effect.DEFINES && real.getMetaData().dataDefinitionCausesTransactionCommit()) {
+        if (text.effect() == SqlText.Effect.DEFINES && definitionsCommit()) {
             throw new SQLException("a guarded write cannot execute " + text.name()
                     + ": on this database it commits the transaction, and the guard with it; do it "
                     + "outside of the work");
         }
-        if (text.effect() != SqlText.Effect.NONE) {
+        if (text.effect() != SqlText.Effect.NONE
+                || (Dialect.of(real) == Dialect.SQL_SERVER && SqlText.mayEndBatch(sql))) {
             continuity.doubt();
         } else if (text.name().equals("SAVEPOINT")) {
             continuity.anchor();
         }
+    }
+
+    private boolean definitionsCommit() throws SQLException {
+        return real.getMetaData().dataDefinitionCausesTransactionCommit()
+                || Dialect.exactlyOf(real).mayCommitAtDefinitions();
     }
 
     Continuity continuity() {

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ final class OperationTable {
      */
     static final int PURGE_MAX = 100;
 
+    /** H2 in Oracle's mode makes NULL of an empty result, which the column refuses. No result has this character. */
+    private static final String EMPTY_ON_H2 = "\0";
+
     private final GuardSchema schema;
     private final String resource;
     private final Duration retentionAge;
@@ -34,18 +38,6 @@ final class OperationTable {
         this.resource = options.resource();
         this.retentionAge = options.retentionAge();
         this.retentionCount = options.retentionCount();
-    }
-
-    static String definition(String table) {
-        return "CREATE TABLE IF NOT EXISTS " + table + " ("
-                + "resource VARCHAR(" + Guard.NAME_CHARS_MAX + ") NOT NULL, "
-                + "operation_id VARCHAR(" + Guard.NAME_CHARS_MAX + ") NOT NULL, "
-                + "operation_number BIGINT NOT NULL, "
-                + "token BIGINT NOT NULL, "
-                + "recorded_millis BIGINT NOT NULL, "
-                + "result TEXT NOT NULL, "
-                + "PRIMARY KEY (resource, operation_id), "
-                + "UNIQUE (resource, operation_number))";
     }
 
     /** The result of an operation, which is run and recorded unless it was before. */
@@ -70,43 +62,63 @@ final class OperationTable {
      */
     private record Found(@Nullable String result, long nowMillis, long first, long firstMillis, long last) {}
 
+    /** Selects from the fence's row, which is always there: not every database has a SELECT without a table. */
     private Found find(Connection connection, String operationId) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
         String table = schema.table(connection, NAME);
-        String sql = "SELECT CURRENT_TIMESTAMP"
-                + ", (SELECT result FROM " + table + " WHERE resource = ? AND operation_id = ?)"
-                + ", (SELECT MIN(operation_number) FROM " + table + " WHERE resource = ?)"
-                + ", (SELECT recorded_millis FROM " + table + " WHERE resource = ? AND operation_number ="
-                + " (SELECT MIN(operation_number) FROM " + table + " WHERE resource = ?))"
-                + ", (SELECT MAX(operation_number) FROM " + table + " WHERE resource = ?)";
+        String ofResource = " FROM " + table + FenceTable.whereResource(connection);
+        String sql = "SELECT " + dialect.now()
+                + ", (SELECT MIN(operation_number)" + ofResource + ")"
+                + ", (SELECT recorded_millis" + ofResource
+                + " AND operation_number = (SELECT MIN(operation_number)" + ofResource + "))"
+                + ", (SELECT MAX(operation_number)" + ofResource + ")"
+                + ", o.operation_id, o.result FROM " + schema.table(connection, FenceTable.NAME) + " f LEFT JOIN "
+                + table + " o ON o." + dialect.resource() + " = ? AND o.operation_id = ? WHERE f."
+                + dialect.resource() + " = ?";
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, resource);
-            statement.setString(2, operationId);
-            for (int parameter = 3; parameter <= 6; parameter++) {
-                statement.setString(parameter, resource);
+            for (int parameter = 1; parameter <= 7; parameter++) {
+                statement.setString(parameter, parameter == 6 ? operationId : resource);
             }
             try (ResultSet row = statement.executeQuery()) {
                 if (!row.next()) {
-                    throw new SQLException("the database answered nothing to: " + sql);
+                    throw new SQLTransactionRollbackException(
+                            "the transaction has lost the fence of " + resource + " by a rollback: run it again",
+                            SqlFailures.SERIALIZATION_FAILURE);
                 }
                 return new Found(
-                        row.getString(2),
-                        row.getTimestamp(1).getTime(),
+                        result(dialect, operationId, row.getString(5), row.getString(6)),
+                        dialect.millis(row, 1),
+                        row.getLong(2),
                         row.getLong(3),
-                        row.getLong(4),
-                        row.getLong(5));
+                        row.getLong(4));
             }
         } catch (SQLException failure) {
             throw SqlFailures.ofTable(table, failure);
         }
     }
 
+    private @Nullable String result(Dialect dialect, String id, @Nullable String foundId, @Nullable String stored)
+            throws SQLException {
+        if (foundId == null) {
+            return null;
+        }
+        // Settings of a session or a driver can make these two compare loosely, whatever the table says.
+        if ((dialect == Dialect.SQL_SERVER || dialect == Dialect.ORACLE) && !foundId.equals(id)) {
+            throw new SQLException("the database takes operation '" + id + "' of " + resource + " for '" + foundId
+                    + "', which was done before: give " + NAME + " a binary collation, and do not set"
+                    + " NLS_COMP=LINGUISTIC or sendStringParametersAsUnicode=false");
+        }
+        return stored == null || stored.equals(EMPTY_ON_H2) ? "" : stored;
+    }
+
     /** Records an operation that was not found, and deletes some that are past their retention. */
     private void record(Connection connection, String operationId, String result, long token, Found before)
             throws SQLException {
         String table = schema.table(connection, NAME);
-        String sql = "INSERT INTO " + table
-                + " (resource, operation_id, operation_number, token, recorded_millis, result) VALUES (?, ?, ?, "
-                + "?, ?, ?)";
+        Dialect dialect = Dialect.of(connection);
+        String sql = "INSERT INTO " + table + " (" + dialect.resource()
+                + ", operation_id, operation_number, token, recorded_millis, result) VALUES (?, ?, ?, ?, ?, "
+                + (dialect == Dialect.H2 ? "COALESCE(?, CHR(0))" : "?") + ")";
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setString(1, resource);
             statement.setString(2, operationId);
@@ -128,8 +140,8 @@ final class OperationTable {
         if (before.first() > tooMany && before.firstMillis() >= tooOldMillis) {
             return;
         }
-        String sql = "DELETE FROM " + table
-                + " WHERE resource = ? AND operation_number < ? AND (operation_number <= ? OR recorded_millis < ?)";
+        String sql = "DELETE FROM " + table + FenceTable.whereResource(connection)
+                + " AND operation_number < ? AND (operation_number <= ? OR recorded_millis < ?)";
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setString(1, resource);
             statement.setLong(2, before.first() + PURGE_MAX);

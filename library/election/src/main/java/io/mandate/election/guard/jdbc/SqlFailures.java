@@ -1,12 +1,13 @@
 package io.mandate.election.guard.jdbc;
 
+import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.util.List;
 import java.util.Set;
 
-/** The meaning of a database's failures, by their SQLState. */
+/** The meaning of a database's failures, by their {@linkplain SqlStates SQLState}. */
 final class SqlFailures {
     /** The state of a transaction that lost against another one, and may be run again. */
     static final String SERIALIZATION_FAILURE = "40001";
@@ -14,14 +15,14 @@ final class SqlFailures {
     /** Serialization failure; PostgreSQL's deadlock; H2's update of a row that another transaction has changed. */
     private static final Set<String> CONFLICTS = Set.of(SERIALIZATION_FAILURE, "40P01", "90131");
 
-    /** PostgreSQL's cancelled statement and its lock_timeout; the lock timeout of H2 and others. */
-    private static final Set<String> TIMEOUTS = Set.of("57014", "55P03", "HYT00");
+    /** PostgreSQL's cancelled statement and its lock_timeout; the lock timeout of H2 and others; a timeout of ODBC. */
+    private static final Set<String> TIMEOUTS = Set.of("57014", "55P03", "HYT00", "HY008");
 
     /** A type, a table that exists: in PostgreSQL, and in H2 and MySQL. */
     private static final Set<String> DUPLICATES = Set.of("42710", "42P07", "42S01");
 
-    /** No such table: in PostgreSQL; and in H2 and MySQL, of which H2 has one if it finds similar names, or none. */
-    private static final Set<String> MISSING_TABLES = Set.of("42P01", "42S02", "42S03", "42S04");
+    /** No such table: in PostgreSQL; in most others; in H2 if it finds similar names, or none; in Db2. */
+    private static final Set<String> MISSING_TABLES = Set.of("42P01", "42S02", "42S03", "42S04", "42704");
 
     /** PostgreSQL refuses every statement after one has failed, until a rollback. */
     private static final String ABORTED_TRANSACTION = "25P02";
@@ -52,9 +53,7 @@ final class SqlFailures {
     static boolean isConflict(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-            if (cause instanceof SQLException sql
-                    && sql.getSQLState() != null
-                    && CONFLICTS.contains(sql.getSQLState())) {
+            if (cause instanceof SQLException sql && CONFLICTS.contains(SqlStates.of(sql))) {
                 return true;
             }
             cause = cause.getCause();
@@ -63,13 +62,12 @@ final class SqlFailures {
     }
 
     static boolean isTimeout(SQLException failure) {
-        return failure instanceof SQLTimeoutException
-                || (failure.getSQLState() != null && TIMEOUTS.contains(failure.getSQLState()));
+        return failure instanceof SQLTimeoutException || TIMEOUTS.contains(SqlStates.of(failure));
     }
 
     /** What to throw for a failure of a statement on one of the guard's tables: says what to do if there is none. */
     static SQLException ofTable(String table, SQLException failure) {
-        return failure.getSQLState() != null && MISSING_TABLES.contains(failure.getSQLState())
+        return MISSING_TABLES.contains(SqlStates.of(failure))
                 ? new SQLSyntaxErrorException(
                         "there is no table " + table + ", which the guard needs: call createTables() of the guard"
                                 + " before the first write, or create its tables by a migration",
@@ -79,7 +77,7 @@ final class SqlFailures {
     }
 
     static boolean isIntegrityViolation(SQLException failure) {
-        return failure.getSQLState() != null && failure.getSQLState().startsWith("23");
+        return SqlStates.of(failure).startsWith("23");
     }
 
     /**
@@ -87,9 +85,7 @@ final class SqlFailures {
      * then reports a duplicate in one of its catalogues, by their unique index or by name.
      */
     static boolean isLostCreation(SQLException failure) {
-        return isIntegrityViolation(failure)
-                || isConflict(failure)
-                || (failure.getSQLState() != null && DUPLICATES.contains(failure.getSQLState()));
+        return isIntegrityViolation(failure) || isConflict(failure) || DUPLICATES.contains(SqlStates.of(failure));
     }
 
     /** The first line of the message, to be quoted in a sentence. PostgreSQL's further lines may hold data of rows. */
@@ -98,7 +94,7 @@ final class SqlFailures {
     }
 
     static boolean isOfAbortedTransaction(SQLException failure) {
-        return ABORTED_TRANSACTION.equals(failure.getSQLState());
+        return ABORTED_TRANSACTION.equals(SqlStates.of(failure));
     }
 
     /**
@@ -106,7 +102,7 @@ final class SqlFailures {
      * have states of their own for a broken connection, as H2 has 90067.
      */
     static boolean provesRollback(SQLException failure) {
-        return hasState(failure, REFUSED_COMMITS) && !COMPLETION_UNKNOWN.equals(failure.getSQLState());
+        return hasState(failure, REFUSED_COMMITS) && !COMPLETION_UNKNOWN.equals(SqlStates.of(failure));
     }
 
     /** True if a statement that commits by itself, and failed so, has written nothing. */
@@ -115,7 +111,6 @@ final class SqlFailures {
     }
 
     private static boolean hasState(SQLException failure, List<String> beginnings) {
-        String state = failure.getSQLState();
-        return state != null && beginnings.stream().anyMatch(state::startsWith);
+        return beginnings.stream().anyMatch(SqlStates.of(failure)::startsWith);
     }
 }

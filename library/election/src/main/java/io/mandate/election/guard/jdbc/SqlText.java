@@ -30,6 +30,7 @@ record SqlText(Effect effect, String name) {
             "UPDATE",
             "DELETE",
             "MERGE",
+            "UPSERT",
             "REPLACE",
             "VALUES",
             "WITH",
@@ -43,6 +44,13 @@ record SqlText(Effect effect, String name) {
     /** What follows BEGIN where it begins a transaction, and not a block of statements. */
     private static final Set<String> OF_TRANSACTION =
             Set.of("", "TRANSACTION", "TRAN", "WORK", "ISOLATION", "READ", "NOT", "DEFERRED", "IMMEDIATE", "EXCLUSIVE");
+
+    private static final Pattern OF_BATCH = Pattern.compile("(?i)(?<![a-z_])(?:COMMIT|ROLLBACK|EXEC|EXECUTE)\\b");
+
+    /** Whether a text of SQL Server, whose statements need no semicolon between them, may end the transaction. */
+    static boolean mayEndBatch(String sql) {
+        return OF_BATCH.matcher(sql).find();
+    }
 
     static SqlText of(String sql) {
         Words words = new Words(sql);
@@ -63,7 +71,7 @@ record SqlText(Effect effect, String name) {
             }
             case "BEGIN" -> OF_TRANSACTION.contains(second);
             case "START" -> second.equals("TRANSACTION");
-            case "SET" -> second.equals("AUTOCOMMIT");
+            case "SET" -> second.equals("AUTOCOMMIT") || second.equals("IMPLICIT_TRANSACTIONS");
             case "PREPARE" -> second.equals("TRANSACTION") || second.equals("COMMIT");
             default -> false;
         };

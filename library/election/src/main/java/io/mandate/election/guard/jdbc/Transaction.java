@@ -1,7 +1,9 @@
 package io.mandate.election.guard.jdbc;
 
+import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,7 +77,8 @@ final class Transaction implements AutoCloseable {
             }
             connection.close();
         } catch (SQLException | RuntimeException failure) {
-            LOG.warn("connection-discarded committed={} cause=\"{}\"", committed, failure.getMessage());
+            LOG.warn(
+                    "connection-discarded committed={} cause=\"{}\"", committed, LogText.escaped(failure.getMessage()));
             discard(connection, failure);
         }
     }
@@ -86,13 +89,21 @@ final class Transaction implements AutoCloseable {
      */
     private static void discard(Connection connection, Throwable why) {
         try {
-            connection.abort(Runnable::run);
+            abortIfPossible(connection);
             connection.close();
         } catch (SQLException | RuntimeException alsoBroken) {
             // A driver may throw the same exception again, and none can suppress itself.
             if (alsoBroken != why) {
                 why.addSuppressed(alsoBroken);
             }
+        }
+    }
+
+    private static void abortIfPossible(Connection connection) throws SQLException {
+        try {
+            connection.abort(Runnable::run);
+        } catch (SQLFeatureNotSupportedException asOnSpanner) {
+            // Closing is all that is left, and the pool must get its connection back.
         }
     }
 }

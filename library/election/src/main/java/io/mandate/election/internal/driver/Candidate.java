@@ -13,6 +13,7 @@ import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.SerialExecutor;
 import io.mandate.election.internal.work.UserCodeExecutor;
 import io.mandate.election.internal.work.WorkThreads;
+import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -237,7 +238,11 @@ final class Candidate {
             loop.termBegan();
             state = ElectionHealth.State.LEADING;
             try {
-                LOG.info("term-began election={} candidate={} token={}", options.name(), options.candidate(), token);
+                LOG.info(
+                        "term-began election={} candidate={} token={}",
+                        LogText.word(options.name()),
+                        LogText.word(options.candidate()),
+                        token);
                 history.began(token, options.candidate(), wallTime());
                 callbacks.execute(() -> listener.began(begun.term()));
                 reports.began(begun.term());
@@ -286,8 +291,8 @@ final class Candidate {
             }
             LOG.info(
                     "term-ended election={} candidate={} token={} why={}",
-                    options.name(),
-                    options.candidate(),
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
                     over.token(),
                     why);
             history.ended(over.token(), wallTime(), why);
@@ -333,7 +338,7 @@ final class Candidate {
     private void drainOverdue(HeldTerm draining) {
         LOG.warn(
                 "drain-overdue election={} token={} after={}",
-                options.name(),
+                LogText.word(options.name()),
                 draining.token(),
                 options.drainTimeout());
         Campaign overdue = campaign.get();

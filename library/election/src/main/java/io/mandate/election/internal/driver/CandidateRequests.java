@@ -4,6 +4,7 @@ import io.mandate.election.internal.candidacy.CandidacyEffect;
 import io.mandate.election.internal.candidacy.CandidacyEvent;
 import io.mandate.election.internal.queue.CandidateKeys;
 import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -75,8 +76,8 @@ final class CandidateRequests {
         if (full && !crowded) {
             LOG.warn(
                     "election-crowded election={} candidate={} keys={} remedy=\"a name that fewer keys begin with\"",
-                    options.name(),
-                    options.candidate(),
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
                     entries.size());
         }
         crowded = full;

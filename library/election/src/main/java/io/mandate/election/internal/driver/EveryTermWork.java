@@ -3,6 +3,7 @@ package io.mandate.election.internal.driver;
 import io.mandate.election.TermAction;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.InterruptibleRun;
+import io.mandate.election.spi.retry.LogText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,8 +53,8 @@ final class EveryTermWork {
                 if (run == interrupted) {
                     LOG.warn(
                             "term-work-stuck election={} consequence=\"no other term begins here\" at=\"{}\"",
-                            all.electionName(),
-                            interrupted.where());
+                            LogText.word(all.electionName()),
+                            LogText.escaped(interrupted.where()));
                 }
             });
         }
@@ -64,7 +65,7 @@ final class EveryTermWork {
         if (thrown != null && !term.isOver()) {
             LOG.error(
                     "term-work-failed election={} token={} consequence=\"resigns\"",
-                    term.election(),
+                    LogText.word(term.election()),
                     term.token(),
                     thrown);
             all.loop().scheduler().schedule(RESIGN_DELAY_NANOS, () -> {

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.driver;
 
+import io.mandate.election.spi.retry.LogText;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -133,7 +134,7 @@ public final class HeldCampaign<H> extends Campaign {
         if (kept != null) {
             LOG.warn(
                     "leadership-not-closed election={} token={} remedy=\"close it before the candidate, also if lost\"",
-                    kept.election(),
+                    LogText.word(kept.election()),
                     kept.token());
             candidate.giveUpWork();
         }

@@ -4,6 +4,7 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreGuarantees.Expiry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,7 +84,10 @@ public final class LockDriver<H> {
         holdLimit.ifPresent(limit -> loop.execute(() -> {
             Scheduler.Timer timer = loop.schedule(limit.toNanos(), () -> {
                 if (!holding.isOver()) {
-                    LOG.warn("lock-held-too-long lock={} hold-limit={} consequence=\"it is unlocked\"", name(), limit);
+                    LOG.warn(
+                            "lock-held-too-long lock={} hold-limit={} consequence=\"it is unlocked\"",
+                            LogText.word(name()),
+                            limit);
                 }
                 holding.release(TermEnd.OVERDUE);
             });

@@ -6,6 +6,7 @@ import io.mandate.election.internal.time.SystemScheduler;
 import io.mandate.election.internal.work.FutureAfterWork;
 import io.mandate.election.internal.work.KeepAlive;
 import io.mandate.election.internal.work.OwnedThreads;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.util.Collection;
@@ -227,7 +228,8 @@ public final class RuntimeDriver {
         } catch (InterruptedException | ExecutionException | TimeoutException late) {
             LOG.warn(
                     "shutdown-did-not-wait for=\"{}\" remedy=\"work must return when it is interrupted\"",
-                    leavingAtShutdown().stream().map(Participant::name).toList());
+                    LogText.escaped(
+                            leavingAtShutdown().stream().map(Participant::name).toList()));
         }
     }
 

@@ -3,6 +3,7 @@ package io.mandate.election.internal.driver;
 import io.mandate.election.ScheduledWork;
 import io.mandate.election.TermAction;
 import io.mandate.election.internal.job.JobChanges;
+import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -185,7 +186,10 @@ public final class Schedules {
             if (election.isClosed() || loop.isStoreClosed()) {
                 close();
             } else {
-                LOG.warn("schedules-wait election={} cause=\"{}\"", electionName(), refused.getMessage());
+                LOG.warn(
+                        "schedules-wait election={} cause=\"{}\"",
+                        LogText.word(electionName()),
+                        LogText.escaped(refused.getMessage()));
                 loop.scheduler().schedule(CAMPAIGN_AGAIN_NANOS, this::campaignAgain);
             }
         }

@@ -11,6 +11,7 @@ import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.internal.store.Lanes;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -171,8 +172,8 @@ final class StoreLoop {
             on(new SessionEvent.GiveUp());
             LOG.error(
                     "loop-failed store=\"{}\" consequence=\"terms end, candidates campaign again\" cause=\"{}\"",
-                    leases.guarantees().store(),
-                    defect.toString());
+                    LogText.escaped(leases.guarantees().store()),
+                    LogText.escaped(defect.toString()));
         }
     }
 
@@ -215,7 +216,7 @@ final class StoreLoop {
             LOG.debug(
                     "lease-began lease={} store=\"{}\"",
                     Long.toHexString(effect.leaseId()),
-                    leases.guarantees().store());
+                    LogText.escaped(leases.guarantees().store()));
         }
 
         @Override
@@ -228,9 +229,9 @@ final class StoreLoop {
             Objects.requireNonNull(lease, "only what is held is endangered").endanger();
             LOG.warn(
                     "lease-endangered store=\"{}\" remaining-millis={} cause=\"{}\"",
-                    leases.guarantees().store(),
+                    LogText.escaped(leases.guarantees().store()),
                     effect.remainingNanos() / 1_000_000,
-                    lastFailure().isEmpty() ? "no answer to the renewals yet" : lastFailure());
+                    LogText.escaped(lastFailure().isEmpty() ? "no answer to the renewals yet" : lastFailure()));
             Duration remaining = Duration.ofNanos(Math.max(0, effect.remainingNanos()));
             candidates.forEach(candidate -> candidate.endangered(remaining));
         }
@@ -243,7 +244,7 @@ final class StoreLoop {
             if (effect.why() != TermEnd.RESIGNED) {
                 LOG.warn(
                         "lease-ended store=\"{}\" lease={} why={}",
-                        leases.guarantees().store(),
+                        LogText.escaped(leases.guarantees().store()),
                         Long.toHexString(effect.leaseId()),
                         effect.why());
             }

@@ -3,6 +3,7 @@ package io.mandate.election.internal.driver;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.util.EnumSet;
@@ -50,7 +51,9 @@ final class StoreOutages {
         if (failed != null && clocks.now().nanosSince(failed) >= calmNanos) {
             failed = null;
             logged.clear();
-            LOG.info("store-answers-again store=\"{}\"", store.guarantees().store());
+            LOG.info(
+                    "store-answers-again store=\"{}\"",
+                    LogText.escaped(store.guarantees().store()));
         }
     }
 
@@ -64,9 +67,16 @@ final class StoreOutages {
         }
         String name = store.guarantees().store();
         switch (kind) {
-            case CLOSED -> LOG.warn("store-closed store=\"{}\" remedy=\"close elections before their store\"", name);
-            case NO_ANSWER -> LOG.warn("store-does-not-answer store=\"{}\" cause=\"{}\"", name, lastFailure);
-            case ADAPTER -> LOG.error("store-adapter-failed store=\"{}\"", name, cause);
+            case CLOSED ->
+                LOG.warn(
+                        "store-closed store=\"{}\" remedy=\"close elections before their store\"",
+                        LogText.escaped(name));
+            case NO_ANSWER ->
+                LOG.warn(
+                        "store-does-not-answer store=\"{}\" cause=\"{}\"",
+                        LogText.escaped(name),
+                        LogText.escaped(lastFailure));
+            case ADAPTER -> LOG.error("store-adapter-failed store=\"{}\"", LogText.escaped(name), cause);
         }
     }
 }

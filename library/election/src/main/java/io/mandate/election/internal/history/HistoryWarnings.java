@@ -2,6 +2,7 @@ package io.mandate.election.internal.history;
 
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.time.Seldom;
+import io.mandate.election.spi.retry.LogText;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,7 @@ public final class HistoryWarnings {
 
     void notWritten(String election, String cause) {
         if (storeAnswers.getAsBoolean() && notWritten.allows(clocks.now())) {
-            LOG.warn("history-not-written election={} cause=\"{}\"", election, cause);
+            LOG.warn("history-not-written election={} cause=\"{}\"", LogText.word(election), LogText.escaped(cause));
         }
     }
 
@@ -33,9 +34,9 @@ public final class HistoryWarnings {
         droppedSoFar++;
         String line = "history-dropped election={} so-far={} cause=\"{}\"";
         if (dropped.allows(clocks.now())) {
-            LOG.warn(line, election, droppedSoFar, cause);
+            LOG.warn(line, LogText.word(election), droppedSoFar, LogText.escaped(cause));
         } else {
-            LOG.debug(line, election, droppedSoFar, cause);
+            LOG.debug(line, LogText.word(election), droppedSoFar, LogText.escaped(cause));
         }
     }
 }

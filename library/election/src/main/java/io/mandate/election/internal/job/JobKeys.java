@@ -1,6 +1,7 @@
 package io.mandate.election.internal.job;
 
 import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.spi.retry.LogText;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -53,6 +54,6 @@ public record JobKeys(String election, String name) {
 
     /** Names the job in log lines. */
     String logFields() {
-        return "election=" + election + (name.isEmpty() ? "" : " schedule=" + name);
+        return "election=" + LogText.word(election) + (name.isEmpty() ? "" : " schedule=" + LogText.word(name));
     }
 }

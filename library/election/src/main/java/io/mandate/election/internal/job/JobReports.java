@@ -7,6 +7,7 @@ import io.mandate.election.SkippedSlots;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Seldom;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +51,7 @@ public final class JobReports {
         boolean first = storeFailure.isEmpty();
         storeFailure = String.valueOf(cause.getMessage());
         if (first && cause instanceof StoreException) {
-            LOG.warn("schedule-waits-for-store {} cause=\"{}\"", fields, storeFailure);
+            LOG.warn("schedule-waits-for-store {} cause=\"{}\"", fields, LogText.escaped(storeFailure));
         } else if (first) {
             LOG.error("schedule-waits-for-store {}", fields, cause);
         }
@@ -64,7 +65,7 @@ public final class JobReports {
     }
 
     void recordDeleted(String key) {
-        LOG.warn("schedule-record-deleted {} key={}", fields, key);
+        LOG.warn("schedule-record-deleted {} key={}", fields, LogText.word(key));
     }
 
     /** The job was read or written. */
@@ -98,7 +99,7 @@ public final class JobReports {
     }
 
     public void held(String waitsFor) {
-        LOG.info("schedule-not-started {} waits-for=\"{}\"", fields, waitsFor);
+        LOG.info("schedule-not-started {} waits-for=\"{}\"", fields, LogText.escaped(waitsFor));
     }
 
     void asksForTurn(Instant due, Moment now) {
@@ -153,7 +154,7 @@ public final class JobReports {
                 fields,
                 run.slot(),
                 run.attempt(),
-                run.candidate());
+                LogText.word(run.candidate()));
         monitors.accept(monitor -> monitor.runEnded(job, run));
     }
 
@@ -168,9 +169,9 @@ public final class JobReports {
                 fields,
                 run.slot(),
                 run.began(),
-                cause,
+                LogText.escaped(cause),
                 "this candidate begins no other run of this job until it returns",
-                where);
+                LogText.escaped(where));
     }
 
     public void closed() {

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.store;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalDelete;
 import io.mandate.election.store.ConditionalPut;
@@ -176,9 +177,9 @@ public final class CheckedStore implements LeaseStore {
         } catch (Throwable refused) {
             LOG.warn(
                     "watch-refused store=\"{}\" prefix={} cause=\"{}\"",
-                    guarantees.store(),
-                    prefix,
-                    refused.toString());
+                    LogText.escaped(guarantees.store()),
+                    LogText.word(prefix),
+                    LogText.escaped(refused.toString()));
             return Watch.NONE;
         }
     }
@@ -189,9 +190,9 @@ public final class CheckedStore implements LeaseStore {
         } catch (Throwable failed) {
             LOG.warn(
                     "watch-not-closed store=\"{}\" prefix={} cause=\"{}\"",
-                    guarantees.store(),
-                    prefix,
-                    failed.toString());
+                    LogText.escaped(guarantees.store()),
+                    LogText.word(prefix),
+                    LogText.escaped(failed.toString()));
         }
     }
 

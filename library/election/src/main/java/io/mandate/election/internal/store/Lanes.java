@@ -4,6 +4,7 @@ import io.mandate.election.internal.store.SendWindow.Limits;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.time.Seldom;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -84,7 +85,7 @@ public final class Lanes {
         if (waiting > 0 && overloaded.allows(now)) {
             LOG.warn(
                     "store-overloaded store=\"{}\" waiting={} consequence=\"campaigns take longer; renewals go first\"",
-                    store.guarantees().store(),
+                    LogText.escaped(store.guarantees().store()),
                     waiting);
         }
     }

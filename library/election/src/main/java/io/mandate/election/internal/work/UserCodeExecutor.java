@@ -1,5 +1,6 @@
 package io.mandate.election.internal.work;
 
+import io.mandate.election.spi.retry.LogText;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +31,7 @@ public final class UserCodeExecutor implements Executor {
         } catch (RuntimeException rejected) {
             LOG.warn(
                     "executor-refused cause=\"{}\" remedy=\"give it a thread for each term at work\"",
-                    rejected.getMessage());
+                    LogText.escaped(rejected.getMessage()));
             fallback.execute(task);
         } finally {
             submitted.by = null;

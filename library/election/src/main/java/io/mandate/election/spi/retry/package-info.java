@@ -1,5 +1,5 @@
 /**
- * For adapters and guards that repeat a request: what its failure was, and how long to pause.
+ * For adapters and guards that repeat a request: what its failure was, how to log it, and how long to pause.
  *
  * @since 0.1
  */

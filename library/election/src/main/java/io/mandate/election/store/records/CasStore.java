@@ -18,8 +18,9 @@ import java.util.concurrent.CompletionStage;
  * whether the operation took effect, or will: after a timeout, a lost connection, an overloaded server. Only a store
  * that says so has refused a write. So an adapter, and the driver below it, must not send a write again by itself: if
  * the first one took effect, the second one is refused, and its writer would believe that nothing was written. An
- * adapter whose driver cannot be kept from it must recognise its own write. Every request has a time limit. Failures
- * are in the stage, and are not thrown. Thread-safe. The conformance suite of the test kit tests all this.
+ * adapter whose driver cannot be kept from it must recognise its own write. Every request has a time limit, of two
+ * minutes at most. Failures are in the stage, and are not thrown. Thread-safe. The conformance suite of the test kit
+ * tests all this.
  */
 public interface CasStore extends AutoCloseable {
     /**

@@ -35,7 +35,9 @@ final class Records {
     /** The weight of the past in the average latency, of which each answer replaces one part. */
     private static final int LATENCY_PARTS = 8;
 
-    private static final long ANSWER_NANOS_MIN = 10_000_000_000L;
+    /** Above what a request may take in an adapter: its longest timeout of a minute, and as long in its queue. */
+    private static final long ANSWER_NANOS_MIN = 130_000_000_000L;
+
     private static final int ANSWER_LATENCIES = 20;
 
     /** As many as the JDBC store has connections. */

@@ -40,16 +40,25 @@ final class StoreProbe {
     private CompletableFuture<Boolean> probe(int attempts) {
         String name = "probe/" + random.nextInt(PROBE_RECORDS);
         return records.read(name)
-                .thenCompose(found -> write(name, found.version())
-                        .thenCompose(
-                                written -> written.isPresent() ? writeAgain(name, found) : otherClientWrote(attempts)));
+                .thenCompose(found -> write(name, found.version()).thenCompose(written -> {
+                    if (written.isPresent()) {
+                        return writeAgain(name, found);
+                    }
+                    return attempts > 1 ? probe(attempts - 1) : requireChanged(name, found);
+                }));
     }
 
-    private CompletableFuture<Boolean> otherClientWrote(int attempts) {
-        return attempts > 1
-                ? probe(attempts - 1)
-                : CompletableFuture.failedFuture(new StoreException(records.store() + " has refused " + ATTEMPTS_MAX
-                        + " writes at the version that it had just returned: see whether its reads are linearizable"));
+    /**
+     * Among many clients, one may lose every race. A write that was rightly refused also shows that conditions hold.
+     */
+    private CompletableFuture<Boolean> requireChanged(String name, VersionedRecord expected) {
+        return records.read(name).thenApply(found -> {
+            if (found.version().equals(expected.version())) {
+                throw new StoreException(records.store() + " has refused " + ATTEMPTS_MAX
+                        + " writes at the version that it had just returned: see whether its reads are linearizable");
+            }
+            return true;
+        });
     }
 
     private CompletableFuture<Boolean> writeAgain(String name, VersionedRecord replaced) {

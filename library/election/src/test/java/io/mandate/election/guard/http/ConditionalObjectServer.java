@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -96,6 +97,8 @@ final class ConditionalObjectServer implements AutoCloseable {
     volatile Tags tags = Tags.MD5;
     volatile boolean ignoresIfMatch;
     volatile boolean ignoresIfNoneMatch;
+    volatile boolean replacesMissingObjects;
+    volatile boolean allowsDelete = true;
     volatile boolean forgetsMetadata;
     /** From this PUT on, two compare before either writes. */
     volatile int comparesBeforeItWritesFrom = Integer.MAX_VALUE;
@@ -104,6 +107,7 @@ final class ConditionalObjectServer implements AutoCloseable {
     volatile boolean tellsETagOfPut = true;
     volatile int getStatus = 200;
     volatile @Nullable Fault everyPut;
+    volatile @Nullable Fault everyRequest;
     /** Answers to GET stop in their middle until this is down. */
     volatile @Nullable CountDownLatch stallsBodies;
 
@@ -123,15 +127,36 @@ final class ConditionalObjectServer implements AutoCloseable {
         try (exchange) {
             String authorization = exchange.getRequestHeaders().getFirst("Authorization");
             authorizations.merge(authorization == null ? "none" : authorization, 1, Integer::sum);
-            if (exchange.getRequestMethod().equals("GET")) {
+            Fault instead = everyRequest;
+            if (instead != null) {
+                exchange.getRequestBody().readAllBytes();
+                instead.on(exchange, () -> 0);
+            } else if (exchange.getRequestMethod().equals("GET")) {
                 gets.incrementAndGet();
                 get(exchange);
+            } else if (exchange.getRequestMethod().equals("DELETE")) {
+                delete(exchange);
             } else {
                 puts.incrementAndGet();
                 put(exchange);
             }
         } catch (IOException | InterruptedException connectionGone) {
             // The client has seen it.
+        }
+    }
+
+    private void delete(HttpExchange exchange) throws IOException {
+        if (allowsDelete) {
+            synchronized (objects) {
+                objects.remove(exchange.getRequestURI().getPath());
+            }
+        }
+        exchange.sendResponseHeaders(allowsDelete ? 204 : 403, -1);
+    }
+
+    Set<String> paths() {
+        synchronized (objects) {
+            return Set.copyOf(objects.keySet());
         }
     }
 
@@ -205,7 +230,7 @@ final class ConditionalObjectServer implements AutoCloseable {
     private boolean holds(Headers headers, @Nullable Stored current) {
         String ifMatch = headers.getFirst("If-Match");
         if (ifMatch != null && !ignoresIfMatch) {
-            return current != null && current.etag.equals(ifMatch);
+            return current == null ? replacesMissingObjects : current.etag.equals(ifMatch);
         }
         return headers.getFirst("If-None-Match") == null || ignoresIfNoneMatch || current == null;
     }

@@ -7,9 +7,11 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.http.ConditionalObjectServer.Tags;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -37,7 +39,7 @@ class PreconditionProofTest {
         server.close();
     }
 
-    private void verify(ETags etags) throws InterruptedException {
+    private void verify(ETags etags) {
         ObjectGuard.on(client).etags(etags).build(probe).verifyPreconditions(probe);
     }
 
@@ -77,9 +79,50 @@ class PreconditionProofTest {
 
     @Test
     void aServerThatComparesBeforeItWritesIsRefused() {
+        verify(ETags.OF_CONTENT);
         // Five come one after the other, each with another condition; then they race.
-        server.comparesBeforeItWritesFrom = 6;
-        isRefusedFor(ETags.OF_CONTENT, "in two steps");
+        server.comparesBeforeItWritesFrom = server.puts.get() + 6;
+        isRefusedFor(ETags.OF_CONTENT, "the same ETag, took effect: the server compares and writes in two steps");
+    }
+
+    @Test
+    void aServerThatCreatesTheProbeTwiceIsRefused() {
+        server.allowsDelete = false;
+        server.comparesBeforeItWritesFrom = 1;
+        isRefusedFor(ETags.OF_CONTENT, "If-None-Match: *, took effect");
+    }
+
+    @Test
+    void aServerThatCreatesAnObjectTwiceIsRefusedAlsoIfTheProbeIsThere() {
+        verify(ETags.OF_CONTENT);
+        // After five single writes, the race of eight, and the write to a missing object.
+        server.comparesBeforeItWritesFrom = server.puts.get() + 15;
+
+        isRefusedFor(ETags.OF_CONTENT, "If-None-Match: *, took effect");
+        assertThat(server.paths()).containsExactly("/bucket/probe");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,false,SOUND", "true,true,REPLACES_MISSING_OBJECTS", "false,true,MISSING_OBJECTS_NOT_TESTED"})
+    void ifMatchOnAMissingObjectIsTriedAndLeavesOnlyTheProbe(
+            boolean allowsDelete, boolean replaces, PreconditionProof.Verdict verdict) throws Exception {
+        server.allowsDelete = allowsDelete;
+        server.replacesMissingObjects = replaces;
+        Duration timeout = Duration.ofSeconds(30);
+        ObjectGuardOptions options = new ObjectGuardOptions("x-amz-meta-", ETags.OF_CONTENT, 1_000, timeout, timeout);
+        ObjectWire wire = new ObjectWire(client, options, (request, body) -> {});
+
+        assertThat(new PreconditionProof(wire, probe, new Random()).run()).isEqualTo(verdict);
+        assertThat(server.paths()).containsExactly("/bucket/probe");
+    }
+
+    @Test
+    void aBrokenConnectionDoesNotEndTheProof() {
+        verify(ETags.OF_CONTENT);
+        server.faults.add(ConditionalObjectServer.DROP);
+
+        verify(ETags.OF_CONTENT);
+        assertThat(server.faults).isEmpty();
     }
 
     @Test

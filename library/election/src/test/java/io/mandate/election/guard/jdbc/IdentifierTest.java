@@ -287,7 +287,9 @@ class IdentifierTest {
     @Test
     void theGuardFindsTablesThatWereMadeWithoutQuotes() throws SQLException {
         Database.execute(
-                dataSource, FenceTable.definition("Mandate_Fence"), OperationTable.definition("MANDATE_OPERATION"));
+                dataSource,
+                new TableDefinitions(Dialect.H2).fence("Mandate_Fence"),
+                new TableDefinitions(Dialect.H2).operations("MANDATE_OPERATION"));
         JdbcGuard guard = JdbcGuard.on(dataSource).resource("invoices").build();
         assertThatCode(guard::createTables).doesNotThrowAnyException();
         assertThat(guard.once(TERM, "a", connection -> "first")).isEqualTo("first");

@@ -12,8 +12,8 @@ import java.time.Duration;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class JdbcGuardBuilderTest {
     private static JdbcGuardBuilder described() throws SQLException {
@@ -71,13 +71,26 @@ class JdbcGuardBuilderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"postgresql", "mysql", "mariadb", "h2"})
-    void theMigrationInTheJarMakesTheSameTables(String vendor) throws IOException {
+    @CsvSource({
+        "POSTGRESQL, postgresql",
+        "MYSQL, mysql",
+        "MYSQL, mariadb",
+        "H2, h2",
+        "SQL_SERVER, sqlserver",
+        "ORACLE, oracle",
+        "DB2, db2",
+        "SQLITE, sqlite",
+        "SPANNER, spanner"
+    })
+    void theMigrationInTheJarMakesTheSameTables(Dialect dialect, String vendor) throws IOException {
+        TableDefinitions definitions = new TableDefinitions(dialect);
         try (InputStream file =
                 JdbcGuard.class.getResourceAsStream("/META-INF/mandate/sql/" + vendor + "/R__mandate_guard.sql")) {
             assertThat(new String(file.readAllBytes(), StandardCharsets.UTF_8))
                     .containsIgnoringWhitespaces(
-                            FenceTable.definition(FenceTable.NAME), OperationTable.definition(OperationTable.NAME));
+                            definitions.fence(FenceTable.NAME),
+                            definitions.operations(OperationTable.NAME),
+                            definitions.needsIndex() ? definitions.index(OperationTable.NAME) : ";");
         }
     }
 }

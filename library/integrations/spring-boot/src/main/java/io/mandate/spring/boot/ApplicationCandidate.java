@@ -4,6 +4,7 @@ import io.mandate.election.Election;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
+import io.mandate.election.spi.retry.LogText;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -194,7 +195,7 @@ public final class ApplicationCandidate {
                 admitted.await();
             }
         } catch (InterruptedException overdue) {
-            LOG.warn("leader-calls-still-run election={} remedy=\"raise mandate.drain-timeout\"", name);
+            LOG.warn("leader-calls-still-run election={} remedy=\"raise mandate.drain-timeout\"", LogText.word(name));
         }
     }
 
@@ -210,7 +211,11 @@ public final class ApplicationCandidate {
                 } catch (InterruptedException overdue) {
                     Thread.currentThread().interrupt();
                 } catch (RuntimeException failed) {
-                    LOG.error("leader-bean-did-not-stop election={} bean={}", name, bean, failed);
+                    LOG.error(
+                            "leader-bean-did-not-stop election={} bean={}",
+                            LogText.word(name),
+                            LogText.word(bean),
+                            failed);
                 }
             }
         }
@@ -231,7 +236,10 @@ public final class ApplicationCandidate {
             events.publishEvent(new LeadershipLostEvent(
                     term, term.remaining().isZero() ? term.ended().join() : TermEnd.RESIGNED));
         } catch (RuntimeException failed) {
-            LOG.error("lost-event-failed election={} consequence=\"later listeners were not called\"", name, failed);
+            LOG.error(
+                    "lost-event-failed election={} consequence=\"later listeners were not called\"",
+                    LogText.word(name),
+                    failed);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.mandate.election.Election;
 import io.mandate.election.Leader;
 import io.mandate.election.Term;
 import io.mandate.election.spi.KeyLayout;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import java.util.List;
@@ -101,9 +102,9 @@ final class LeaderWork {
         if (!missing.isEmpty()) {
             LOG.warn(
                     "leader-lacks-work election={} leader={} work={} consequence=\"it runs nowhere\" remedy=\"{}\"",
-                    election,
-                    leader.candidate(),
-                    missing,
+                    LogText.word(election),
+                    LogText.word(leader.candidate()),
+                    LogText.word(missing),
                     "unless this is a rollout, give it an election of its own");
         }
     }

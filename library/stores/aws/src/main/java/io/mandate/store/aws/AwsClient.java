@@ -9,6 +9,14 @@ public interface AwsClient<C> extends AutoCloseable {
     /** The client; always the same one. May block for seconds. */
     C get();
 
+    /** The service has refused the credentials of a request. Any thread may call it. */
+    default void credentialsRefused() {}
+
+    /** The source of credentials for which requests wait; empty if none is known. Any thread may call it. */
+    default String awaitedCredentials() {
+        return "";
+    }
+
     /** Closes the client if it was made for the store. */
     @Override
     void close();

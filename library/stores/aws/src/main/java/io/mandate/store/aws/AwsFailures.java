@@ -1,14 +1,10 @@
 package io.mandate.store.aws;
 
 import io.mandate.election.store.StoreException;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 /**
  * Says why a request has failed, and what to do. Immutable.
@@ -19,51 +15,73 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
  * @param remedy what to do about an error with this code, if the service has one of its own; or empty
  */
 public record AwsFailures(String store, String service, Duration timeout, UnaryOperator<String> remedy) {
-    private static final Set<String> OF_CREDENTIALS = Set.of(
-            "UnrecognizedClientException",
-            "InvalidSignatureException",
-            "MissingAuthenticationTokenException",
-            "ExpiredTokenException",
-            "InvalidAccessKeyId",
-            "SignatureDoesNotMatch",
-            "ExpiredToken",
-            "InvalidToken",
-            "RequestTimeTooSkewed");
-
     /** What follows the first sentence: advice, and all places where the SDK has looked for a region. */
-    private static final Pattern DETAILS = Pattern.compile("(?s)\\. .*| from any of the providers.*| \\(SDK Attempt.*");
-
-    private static final String FOR_THE_SDK = "set AWS_REGION, and give this process a role or keys";
+    private static final Pattern DETAILS =
+            Pattern.compile("(?s)\\.( .*|$)| from any of the providers.*| \\((SDK Attempt|Service:).*");
 
     /**
      * Of a request.
      *
      * @param request such as "read an item"
-     * @param sent whether the SDK had a region and credentials
      */
-    StoreException of(String request, boolean sent, Throwable failure) {
-        return failure instanceof StoreException explained
+    StoreException of(String request, Throwable failure) {
+        if (failure instanceof StoreException explained) {
+            return explained;
+        }
+        // The SDK wraps what a provider of credentials throws.
+        return failure.getCause() instanceof StoreException explained
                 ? explained
-                : new StoreException(store + " did not " + request + ": " + reason(sent, failure), failure);
+                : failed(request, reason(failure), failure);
     }
 
-    private String reason(boolean sent, Throwable failure) {
+    /**
+     * Of a request whose time is over.
+     *
+     * @param sent whether the SDK has taken it
+     * @param awaited the source of credentials that has not answered yet; or empty
+     */
+    StoreException late(String request, Duration limit, boolean sent, String awaited, Throwable failure) {
+        String within = " within " + limit.toMillis() + " ms; ";
+        if (!awaited.isEmpty()) {
+            return failed(request, awaited + " gave no credentials" + within + "see whether it answers", failure);
+        }
+        return failed(
+                request,
+                sent
+                        ? "no answer" + within + forTheNetwork() + ", or allow it more time"
+                        : "the AWS SDK was not ready" + within + "see whether this host is overloaded, or ask again",
+                failure);
+    }
+
+    private StoreException failed(String request, String reason, Throwable failure) {
+        return new StoreException(store + " did not " + request + ": " + reason, failure);
+    }
+
+    private String reason(Throwable failure) {
         if (failure instanceof AwsServiceException refused && refused.awsErrorDetails() != null) {
-            String code = String.valueOf(refused.awsErrorDetails().errorCode());
-            String advice = OF_CREDENTIALS.contains(code)
+            String code = Repeats.code(failure);
+            String advice = Repeats.refusesCredentials(failure)
                     ? "correct the credentials of this process, or the clock of this host"
                     : remedy.apply(code);
-            return code + " (" + refused.awsErrorDetails().errorMessage() + ")" + (advice.isEmpty() ? "" : "; ")
-                    + advice;
+            String said = refused.awsErrorDetails().errorCode() == null
+                    ? "status " + refused.statusCode()
+                    : code + " (" + refused.awsErrorDetails().errorMessage() + ")";
+            return said + (advice.isEmpty() ? "" : "; ") + advice;
         }
-        boolean late = failure instanceof TimeoutException || failure instanceof ApiCallTimeoutException;
-        if (late && !sent) {
-            return "the AWS SDK was not ready within " + timeout.toMillis() + " ms; if that stays so, " + FOR_THE_SDK;
+        String gist = gist(failure);
+        if (gist.startsWith("Unable to load region")) {
+            return gist + "; set AWS_REGION, or name the region in the address";
         }
-        return late
-                ? "no answer within " + timeout.toMillis() + " ms; " + forTheNetwork()
-                : DETAILS.matcher(String.valueOf(failure.getMessage())).replaceAll("") + "; "
-                        + (failure.getCause() instanceof IOException ? forTheNetwork() : FOR_THE_SDK);
+        if (gist.startsWith("Unable to load credentials")) {
+            return gist + "; give the client a role or keys";
+        }
+        return gist + "; " + forTheNetwork();
+    }
+
+    /** The first sentence of what the SDK says. */
+    static String gist(Throwable failure) {
+        return DETAILS.matcher(failure.getMessage() == null ? failure.toString() : failure.getMessage())
+                .replaceAll("");
     }
 
     private String forTheNetwork() {

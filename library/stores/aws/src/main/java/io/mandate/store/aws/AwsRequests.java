@@ -3,23 +3,31 @@ package io.mandate.store.aws;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 /**
- * Sends requests with a client of the AWS SDK, each within a time limit. Thread-safe.
+ * Sends requests with a client of the AWS SDK, each within a time limit, and {@linkplain Repeats repeats} those for
+ * which that is safe. Thread-safe.
  *
  * <p>The SDK blocks while it looks for a region and for credentials, now and then for seconds. So it is called on a
- * thread of this class, which ends when there is nothing to do.
+ * thread of this class. Its first request also loads thousands of classes, which takes two seconds on an idle host: so
+ * requests have more time until one of them has been through the SDK.
  *
  * @param <C> the client of a service
  */
@@ -30,21 +38,18 @@ public final class AwsRequests<C> implements AutoCloseable {
     /** While the SDK blocks, requests time out and their slots go to the next ones. */
     private static final int WAITING_MAX = 1_000;
 
-    private static final long IDLE_SECONDS_MAX = 10;
-
-    private static final class Asked<A> {
-        final CompletableFuture<A> answer = new CompletableFuture<>();
-        volatile boolean sent;
-    }
+    /** What the first requests have at least. Five times what the start takes on an idle host. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     private final AwsClient<C> client;
     private final AwsFailures failures;
-    private final long timeoutMillis;
+    private final Duration startTimeout;
     private final AwsRequestOverrideConfiguration limits;
-    private final AwsRequestOverrideConfiguration sentOnce;
+    private final AwsRequestOverrideConfiguration startLimits;
     private final Set<Asked<?>> unanswered = ConcurrentHashMap.newKeySet();
     private final RequestSlots slots;
     private final ThreadPoolExecutor thread;
+    private volatile boolean started;
     private volatile boolean closed;
 
     /**
@@ -56,67 +61,63 @@ public final class AwsRequests<C> implements AutoCloseable {
     public AwsRequests(String threadName, AwsClient<C> client, AwsFailures failures) {
         this.client = client;
         this.failures = failures;
-        this.timeoutMillis = failures.timeout().toMillis();
+        this.startTimeout = Collections.max(List.of(failures.timeout(), START_TIMEOUT));
         this.slots = new RequestSlots(failures.store(), UNDER_WAY_MAX, failures.timeout());
-        this.limits = AwsRequestOverrideConfiguration.builder()
-                .apiCallTimeout(failures.timeout())
-                .build();
-        this.sentOnce = limits.toBuilder()
+        this.limits = sentOnceWithin(failures.timeout());
+        this.startLimits = sentOnceWithin(startTimeout);
+        this.thread = IdleThread.named(threadName, WAITING_MAX);
+    }
+
+    private static AwsRequestOverrideConfiguration sentOnceWithin(Duration timeout) {
+        return AwsRequestOverrideConfiguration.builder()
+                .apiCallTimeout(timeout)
+                .apiCallAttemptTimeout(timeout.multipliedBy(2)) // Or that of the application's client might be shorter.
                 .addPlugin(settings -> settings.overrideConfiguration(settings.overrideConfiguration()
                         .copy(changed -> changed.retryStrategy(AwsRetryStrategy.doNotRetry()))))
                 .build();
-        this.thread = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS_MAX, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
-                    Thread created = new Thread(task, threadName);
-                    created.setDaemon(true);
-                    return created;
-                });
-        thread.allowCoreThreadTimeOut(true);
     }
 
-    /** For requests that read: makes the SDK give up a request that nobody waits for any more. */
+    /** For every request: the SDK does not repeat it, and gives it up when nobody waits for it any more. */
     public AwsRequestOverrideConfiguration limits() {
-        return limits;
-    }
-
-    /** For requests that write: also keeps the SDK from repeating them, which would be refused by the first attempt. */
-    public AwsRequestOverrideConfiguration sentOnce() {
-        return sentOnce;
+        return started ? limits : startLimits;
     }
 
     /**
-     * Sends a request; without an answer that the question accepts, the stage fails with a {@link StoreException}.
+     * Sends a request that may take effect twice. Without an answer that the question accepts, the stage fails with a
+     * {@link StoreException}.
      *
-     * @param request in messages, such as "write an item"
+     * @param forLease whether it goes before the requests for other records
+     * @param request in messages, such as "read an item"
      */
-    public <A> CompletableFuture<A> ask(String request, Function<C, CompletionStage<A>> question) {
-        return ask(false, request, question);
+    public <A> CompletableFuture<A> read(boolean forLease, String request, Function<C, CompletionStage<A>> question) {
+        return ask(forLease, request, new Asked<>(question, Repeats::ofRead));
     }
 
-    /** As {@link #ask(String, Function)}; a request for a lease goes before those for other records. */
-    public <A> CompletableFuture<A> ask(boolean forLease, String request, Function<C, CompletionStage<A>> question) {
-        Asked<A> asked = new Asked<>();
+    /** As {@link #read}, for a request that its own first attempt would refuse. */
+    public <A> CompletableFuture<A> write(boolean forLease, String request, Function<C, CompletionStage<A>> question) {
+        return ask(forLease, request, new Asked<>(question, Repeats::ofWrite));
+    }
+
+    private <A> CompletableFuture<A> ask(boolean forLease, String request, Asked<A> asked) {
+        Duration limit = started ? failures.timeout() : startTimeout;
         unanswered.add(asked);
         if (closed) {
             asked.answer.completeExceptionally(closed());
         }
-        slots.send(forLease, asked.answer, () -> {
-            try {
-                thread.execute(() -> send(question, asked));
-            } catch (RejectedExecutionException full) {
-                asked.answer.completeExceptionally(
-                        closed
-                                ? closed()
-                                : new StoreException(WAITING_MAX + " requests to " + failures.store()
-                                        + " wait for its client: see whether its credentials provider hangs"));
-            }
-        });
-        return asked.answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).handle((value, failure) -> {
+        slots.send(forLease, asked.answer, asked::enqueue);
+        return asked.answer.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).handle((value, failure) -> {
             unanswered.remove(asked);
             if (failure == null) {
                 return value;
             }
-            throw failures.of(request, asked.sent, failure);
+            if (!(failure instanceof TimeoutException || failure instanceof ApiCallTimeoutException)) {
+                throw failures.of(request, failure);
+            }
+            String awaited = client.awaitedCredentials();
+            Throwable earlier = asked.earlierFailure;
+            throw earlier != null && awaited.isEmpty()
+                    ? failures.of(request, earlier)
+                    : failures.late(request, limit, asked.sent, awaited, failure);
         });
     }
 
@@ -124,22 +125,64 @@ public final class AwsRequests<C> implements AutoCloseable {
         return new StoreException("the connection to " + failures.store() + " was closed here: open another one");
     }
 
-    private <A> void send(Function<C, CompletionStage<A>> question, Asked<A> asked) {
-        if (asked.answer.isDone()) {
-            return;
+    private final class Asked<A> {
+        final CompletableFuture<A> answer = new CompletableFuture<>();
+        private final Function<C, CompletionStage<A>> question;
+        private final Predicate<Throwable> repeats;
+        volatile boolean sent;
+        volatile @Nullable Throwable earlierFailure;
+        /** One attempt begins after the other has ended. */
+        private int attempts;
+
+        Asked(Function<C, CompletionStage<A>> question, Predicate<Throwable> repeats) {
+            this.question = question;
+            this.repeats = repeats;
         }
-        try {
-            CompletionStage<A> answer = question.apply(client.get());
-            asked.sent = true;
-            answer.whenComplete((value, failure) -> {
-                if (failure == null) {
-                    asked.answer.complete(value);
-                } else {
-                    asked.answer.completeExceptionally(Causes.unwrap(failure));
-                }
-            });
-        } catch (RuntimeException | Error failure) {
-            asked.answer.completeExceptionally(failure);
+
+        void enqueue() {
+            try {
+                thread.execute(this::send);
+            } catch (RejectedExecutionException full) {
+                answer.completeExceptionally(
+                        closed
+                                ? closed()
+                                : new StoreException(WAITING_MAX + " requests to " + failures.store()
+                                        + " wait for its client: see whether its credentials provider hangs"));
+            }
+        }
+
+        private void send() {
+            if (answer.isDone()) {
+                return;
+            }
+            attempts++;
+            try {
+                CompletionStage<A> attempt = question.apply(client.get());
+                sent = true;
+                attempt.whenComplete(this::ended);
+            } catch (RuntimeException | Error failure) {
+                answer.completeExceptionally(failure);
+            }
+        }
+
+        private void ended(A value, @Nullable Throwable wrapped) {
+            if (wrapped == null) {
+                started = true;
+                answer.complete(value);
+                return;
+            }
+            Throwable failure = Causes.unwrap(wrapped);
+            if (Repeats.refusesCredentials(failure)) {
+                client.credentialsRefused();
+            }
+            if (attempts < Repeats.ATTEMPTS_MAX && repeats.test(failure)) {
+                earlierFailure = failure;
+                CompletableFuture.delayedExecutor(Repeats.pauseMillis(attempts), TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(this::enqueue);
+            } else {
+                started = true;
+                answer.completeExceptionally(failure);
+            }
         }
     }
 
@@ -155,7 +198,7 @@ public final class AwsRequests<C> implements AutoCloseable {
         thread.execute(client::close);
         thread.shutdown();
         try {
-            thread.awaitTermination(timeoutMillis, TimeUnit.MILLISECONDS);
+            thread.awaitTermination(failures.timeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -5,6 +5,8 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,13 +33,21 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     /** By default a connection that is in use is kept for ever, wherever the name of the endpoint leads by now. */
     private static final Duration CONNECTION_TTL = Duration.ofMinutes(1);
 
+    /** The SDK's default for a new connection. */
+    private static final Duration NETWORK_TIMEOUT_MIN = Duration.ofSeconds(2);
+
+    /** The longest timeout of a request. */
+    private static final Duration NETWORK_TIMEOUT_MAX = Duration.ofSeconds(60);
+
     private final String threadName;
+    private final RenewedCredentials credentials;
     private final Function<EventLoopGroup, C> build;
     private @Nullable EventLoopGroup network;
     private @Nullable C client;
 
-    private OwnAwsClient(String threadName, Function<EventLoopGroup, C> build) {
+    private OwnAwsClient(String threadName, RenewedCredentials credentials, Function<EventLoopGroup, C> build) {
         this.threadName = threadName;
+        this.credentials = credentials;
         this.build = build;
     }
 
@@ -45,17 +55,29 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
      * Makes no client yet.
      *
      * @param threadName of the one that talks to the network
+     * @param timeout of a request, which no limit of the client is shorter than
      * @param builder with what is special about the service
      */
     public static <C extends SdkClient, B extends AwsAsyncClientBuilder<B, C> & AwsClientBuilder<B, C>>
-            OwnAwsClient<C> of(String threadName, AwsLocation location, Supplier<B> builder) {
-        return new OwnAwsClient<>(threadName, network -> build(builder.get(), location, network));
+            OwnAwsClient<C> of(String threadName, AwsLocation location, Duration timeout, Supplier<B> builder) {
+        RenewedCredentials credentials = RenewedCredentials.ofThisProcess();
+        return new OwnAwsClient<>(
+                threadName,
+                credentials,
+                network -> build(builder.get().credentialsProvider(credentials), location, timeout, network));
     }
 
     private static <C extends SdkClient, B extends AwsAsyncClientBuilder<B, C> & AwsClientBuilder<B, C>> C build(
-            B builder, AwsLocation location, EventLoopGroup network) {
+            B builder, AwsLocation location, Duration timeout, EventLoopGroup network) {
+        // An attempt to connect keeps its place in the pool after its request has ended, so its limit stays short.
+        Duration connecting = Collections.max(List.of(timeout, NETWORK_TIMEOUT_MIN));
         builder.httpClientBuilder(NettyNioAsyncHttpClient.builder()
                 .eventLoopGroup(SdkEventLoopGroup.create(network))
+                .connectionTimeout(connecting)
+                .tlsNegotiationTimeout(connecting.multipliedBy(2))
+                .connectionAcquisitionTimeout(NETWORK_TIMEOUT_MAX)
+                .readTimeout(NETWORK_TIMEOUT_MAX)
+                .writeTimeout(NETWORK_TIMEOUT_MAX)
                 .connectionMaxIdleTime(CONNECTION_IDLE_MAX)
                 .connectionTimeToLive(CONNECTION_TTL));
         // Answers are only handed on.
@@ -85,7 +107,18 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     }
 
     @Override
+    public void credentialsRefused() {
+        credentials.refused();
+    }
+
+    @Override
+    public String awaitedCredentials() {
+        return credentials.awaited();
+    }
+
+    @Override
     public void close() {
+        credentials.close();
         if (client != null) {
             client.close();
         }

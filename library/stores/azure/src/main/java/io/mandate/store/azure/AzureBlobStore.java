@@ -19,7 +19,12 @@ import io.mandate.election.store.records.EmulatedLeases;
 public final class AzureBlobStore {
     private AzureBlobStore() {}
 
-    /** Opens a store. Does not connect: the first request does. */
+    /**
+     * Opens a store. Does not connect: the first request does.
+     *
+     * @throws IllegalArgumentException if the credential is a token or a managed identity, and the endpoint is plain
+     *     HTTP
+     */
     public static LeaseStore connect(AzureBlobOptions options) {
         return new EmulatedLeases(new BlobRecords(options));
     }

@@ -3,18 +3,14 @@ package io.mandate.store.azure;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
-import io.mandate.store.support.HttpRequests;
 import java.net.http.HttpResponse;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records as block blobs. A version is the ETag, which Azure makes of the time of the write: it is another one for the
@@ -22,13 +18,6 @@ import java.util.function.UnaryOperator;
  */
 final class BlobRecords implements CasStore {
     private static final long TTL_MILLIS_MIN = 2_000;
-
-    /** The protocol that the requests are written for. All later ones include it. */
-    private static final String PROTOCOL = "2021-12-02";
-
-    /** As Azure requires it, with two digits for the day. */
-    private static final DateTimeFormatter DATE =
-            DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH);
 
     private static final int OK = 200;
     private static final int CREATED = 201;
@@ -40,15 +29,17 @@ final class BlobRecords implements CasStore {
 
     private final AzureBlobOptions options;
     private final Failures failures;
-    private final UnaryOperator<BlobRequest> authorization;
-    private final HttpRequests requests;
+    private final BlobClient client;
 
     BlobRecords(AzureBlobOptions options) {
+        this(options, null);
+    }
+
+    /** @param tls whom to trust; null for the settings of the JVM */
+    BlobRecords(AzureBlobOptions options, @Nullable SSLContext tls) {
         this.options = options;
         this.failures = new Failures(options);
-        this.authorization = options.credential().authorization(options);
-        this.requests = new HttpRequests(
-                options.store(), "mandate-azure-blob", options.timeout(), null, failures::withoutAnswer);
+        this.client = new BlobClient(options, tls);
     }
 
     @Override
@@ -95,14 +86,8 @@ final class BlobRecords implements CasStore {
         return new BlobRequest(method, options.blob(name), new TreeMap<>(), body);
     }
 
-    /** The date is that of the moment at which the request leaves, because Azure refuses old ones. */
     private CompletableFuture<HttpResponse<String>> send(String name, BlobRequest request) {
-        return requests.ask(
-                CasStore.isLease(name),
-                () -> authorization
-                        .apply(request.withHeader("x-ms-version", PROTOCOL)
-                                .withHeader("x-ms-date", DATE.format(ZonedDateTime.now(ZoneOffset.UTC))))
-                        .toHttp());
+        return client.send(CasStore.isLease(name), request);
     }
 
     private String version(HttpResponse<String> answer) {
@@ -114,6 +99,6 @@ final class BlobRecords implements CasStore {
 
     @Override
     public void close() {
-        requests.close();
+        client.close();
     }
 }

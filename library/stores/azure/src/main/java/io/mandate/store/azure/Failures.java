@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 
 /** Says why a request has failed, and what to do. Immutable. */
 final class Failures {
@@ -73,6 +74,9 @@ final class Failures {
 
     /** What to do about a request without an answer. */
     String withoutAnswer(Throwable failure) {
+        if (failure instanceof SSLException) {
+            return "see whether the endpoint uses TLS, and whether this JVM trusts its certificate";
+        }
         return failure instanceof TimeoutException
                 ? "see whether this host reaches Azure Storage"
                 : "see whether there is a storage account " + options.account()

@@ -1,10 +1,13 @@
 package io.mandate.store.azure;
 
+import io.mandate.store.support.BearerToken;
 import io.mandate.store.support.Json;
+import io.mandate.store.support.RenewedCredential.Issued;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -13,20 +16,25 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Gets access tokens for Azure Storage from the service that gives this process its identity. The environment tells
- * which one that is. A token is used for half of its life. Thread-safe.
+ * which one that is. Each call asks it. Thread-safe.
  *
  * <p>The protocols are those of Microsoft's pages "How to use managed identities for App Service", "… to acquire an
  * access token" on a virtual machine, and "OAuth 2.0 client credentials flow" with a federated credential.
  */
-final class ManagedIdentity implements Supplier<String> {
+final class ManagedIdentity implements Supplier<Issued<String>> {
     private static final String RESOURCE = "https://storage.azure.com/";
 
     /** The metadata service of a virtual machine has the same address everywhere, and answers in milliseconds. */
@@ -39,10 +47,12 @@ final class ManagedIdentity implements Supplier<String> {
     private static final int OK = 200;
     private static final int SHOWN_CHARS_MAX = 200;
 
-    private record Token(String value, long renewalNanos) {}
+    /** An identity may be withdrawn, or get another role, long before its token ends. */
+    private static final Duration KEPT_MAX = Duration.ofHours(1);
+
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.[0-9]+){3}|\\[::1]");
 
     private final Map<String, String> environment;
-    private @Nullable Token last;
 
     /** Reads the environment later, when it is asked for a token. */
     ManagedIdentity(Map<String, String> environment) {
@@ -50,52 +60,61 @@ final class ManagedIdentity implements Supplier<String> {
     }
 
     @Override
-    public synchronized String get() {
-        Token present = last;
-        if (present == null || System.nanoTime() - present.renewalNanos >= 0) {
-            present = fetch();
-            last = present;
-        }
-        return present.value;
-    }
-
-    private Token fetch() {
-        HttpRequest request = request().timeout(ANSWER_MAX).build();
-        String body;
-        try {
-            HttpClient.Builder client = HttpClient.newBuilder();
-            if (request.method().equals("GET")) {
-                // It is on this host, where no proxy leads.
-                client.proxy(HttpClient.Builder.NO_PROXY).connectTimeout(CONNECTION_MAX);
-            }
-            HttpResponse<String> answer = client.build().send(request, BodyHandlers.ofString());
-            body = answer.body();
-            if (answer.statusCode() != OK) {
-                throw new IllegalStateException(request.uri().getHost() + " gave no access token ("
-                        + answer.statusCode() + " " + body.substring(0, Math.min(body.length(), SHOWN_CHARS_MAX))
-                        + "): see whether this process has a managed identity, and which one AZURE_CLIENT_ID names");
-            }
-        } catch (IOException unreachable) {
-            throw new IllegalStateException(
-                    "no managed identity is found at " + request.uri().getHost() + " (" + unreachable
-                            + "): give this process one, or use a key, a signature or a token",
-                    unreachable);
-        } catch (InterruptedException closed) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", closed);
+    public Issued<String> get() {
+        Instant asked = Instant.now();
+        HttpRequest request = request().build();
+        HttpResponse<String> answer = send(request);
+        String body = answer.body();
+        if (answer.statusCode() != OK) {
+            throw new IllegalStateException(request.uri().getHost() + " gave no access token ("
+                    + answer.statusCode() + " " + body.substring(0, Math.min(body.length(), SHOWN_CHARS_MAX))
+                    + "): see whether this process has a managed identity, and which one AZURE_CLIENT_ID names");
         }
         Json grant = parse(body);
-        String token = grant.text("access_token");
+        String token = BearerToken.checked(grant.text("access_token"));
         if (token.isEmpty()) {
             throw new IllegalStateException(request.uri().getHost()
                     + " answered without an access token: see whether this is the address of an identity service");
         }
-        long lifeSeconds = seconds(grant.text("expires_in"));
-        if (lifeSeconds == 0) {
-            lifeSeconds =
-                    seconds(grant.text("expires_on")) - TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+        // A service that keeps tokens counts expires_in from the time when it got this one, which may be hours ago.
+        return Stream.concat(
+                        seconds(grant.text("expires_on")).map(Instant::ofEpochSecond),
+                        seconds(grant.text("expires_in")).map(asked::plusSeconds))
+                .min(Instant::compareTo)
+                .map(end -> new Issued<>(token, end, KEPT_MAX))
+                .orElse(Issued.of(token));
+    }
+
+    /** The time limit of Java's client would end with the head of the answer. */
+    private static HttpResponse<String> send(HttpRequest request) {
+        HttpClient.Builder client = HttpClient.newBuilder();
+        if (request.method().equals("GET")) {
+            // It is on this host, where no proxy leads.
+            client.proxy(HttpClient.Builder.NO_PROXY).connectTimeout(CONNECTION_MAX);
         }
-        return new Token(token, System.nanoTime() + TimeUnit.SECONDS.toNanos(lifeSeconds) / 2);
+        String host = request.uri().getHost();
+        CompletableFuture<HttpResponse<String>> answer = client.build().sendAsync(request, BodyHandlers.ofString());
+        try {
+            return answer.get(ANSWER_MAX.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException unreachable) {
+            Object cause = unreachable.getCause() instanceof HttpConnectTimeoutException
+                    ? "no connection within " + CONNECTION_MAX.toMillis() + " ms"
+                    : unreachable.getCause();
+            throw new IllegalStateException(
+                    "no managed identity is found at " + host + " (" + cause
+                            + "): give this process one, or use a key, a signature or a token",
+                    unreachable);
+        } catch (TimeoutException silent) {
+            throw new IllegalStateException(
+                    host + " gave no access token within " + ANSWER_MAX.toSeconds()
+                            + " s: see whether a firewall is between",
+                    silent);
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", closed);
+        } finally {
+            answer.cancel(true);
+        }
     }
 
     private static Json parse(String body) {
@@ -106,13 +125,9 @@ final class ManagedIdentity implements Supplier<String> {
         }
     }
 
-    /** The services write seconds as numbers or as strings; 0 for anything else. */
-    private static long seconds(String text) {
-        try {
-            return Math.max(0, (long) Double.parseDouble(text));
-        } catch (NumberFormatException none) {
-            return 0;
-        }
+    /** The services write seconds as numbers or as strings; none for anything else. */
+    private static Stream<Long> seconds(String text) {
+        return text.matches("[0-9]{1,12}(\\.[0-9]*)?") ? Stream.of((long) Double.parseDouble(text)) : Stream.empty();
     }
 
     private HttpRequest.Builder request() {
@@ -134,10 +149,16 @@ final class ManagedIdentity implements Supplier<String> {
                         .header("X-IDENTITY-HEADER", secret);
     }
 
-    /** Exchanges the token of the pod's service account for one of Azure. */
+    /** Exchanges the token of the pod's service account for one of Azure. The kubelet replaces the file. */
     private HttpRequest.Builder ofPod(String client, String tokenFile) {
         String authority = environment.getOrDefault("AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com/");
         String tenant = environment.getOrDefault("AZURE_TENANT_ID", "");
+        URI address = URI.create(authority.replaceFirst("/*$", "/") + tenant + "/oauth2/v2.0/token");
+        if (!"https".equalsIgnoreCase(address.getScheme())
+                && !LOOPBACK.matcher(String.valueOf(address.getHost())).matches()) {
+            throw new IllegalStateException("AZURE_AUTHORITY_HOST is '" + authority
+                    + "', where anybody could read the pod's token: begin it with https://");
+        }
         String assertion;
         try {
             assertion = Files.readString(Path.of(tokenFile)).strip();
@@ -145,7 +166,7 @@ final class ManagedIdentity implements Supplier<String> {
             throw new IllegalStateException(
                     "the file " + tokenFile + " that AZURE_FEDERATED_TOKEN_FILE names cannot be read", unreadable);
         }
-        return HttpRequest.newBuilder(URI.create(authority.replaceFirst("/*$", "/") + tenant + "/oauth2/v2.0/token"))
+        return HttpRequest.newBuilder(address)
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .POST(BodyPublishers.ofString(form(Map.of(
                         "grant_type",

@@ -8,9 +8,11 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.testkit.Answers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,26 @@ class AzureBlobStoreTest {
         assertFailure(options)
                 .hasMessage("there is no Azure container devstoreaccount1/missing: create it with 'az storage container"
                         + " create --account-name devstoreaccount1 --name missing --auth-mode login'");
+    }
+
+    @Test
+    void aMissingContainerIsNeitherEmptyNorAnotherVersion() {
+        AzureBlobOptions missing = AzureBlobOptions.of(Azurite.ACCOUNT, "missing")
+                .withEndpoint(SERVER.endpoint())
+                .withTimeout(Duration.ofSeconds(30));
+        for (AzureCredential credential :
+                List.of(AzureCredential.key(Azurite.KEY), AzureCredential.signature(Azurite.signature("rwc")))) {
+            try (LeaseStore store = AzureBlobStore.connect(missing.withCredential(credential));
+                    BlobRecords records = new BlobRecords(missing.withCredential(credential))) {
+                Stream.of(
+                                store.read("k"),
+                                store.list("jobs/", 10),
+                                store.grant(10_000),
+                                records.compareAndSet("keys/1", "", "content", "a test"),
+                                records.compareAndSet("keys/1", "\"0x1\"", "content", "a test"))
+                        .forEach(answer -> assertFailure(answer).hasMessageContaining("there is no Azure container"));
+            }
+        }
     }
 
     @Test

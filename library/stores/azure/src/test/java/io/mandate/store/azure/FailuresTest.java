@@ -13,7 +13,7 @@ class FailuresTest {
     private static String failureOfWrite(ScriptedServer server) {
         AzureBlobOptions options = AzureBlobOptions.of("account", "elections")
                 .withEndpoint(URI.create(server.url()))
-                .withCredential(AzureCredential.token(() -> "secret"))
+                .withCredential(AzureCredential.key("c2VjcmV0"))
                 .withTimeout(Duration.ofSeconds(30));
         try (server;
                 BlobRecords records = new BlobRecords(options)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +25,7 @@ class ManagedIdentityTest {
         try (ScriptedServer service = service(3_600)) {
             ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
 
-            assertThat(identity.get()).isEqualTo("a.b-c_d");
-            assertThat(identity.get()).isEqualTo("a.b-c_d");
+            assertThat(identity.get().value()).isEqualTo("a.b-c_d");
             assertThat(service.asked())
                     .singleElement()
                     .asString()
@@ -36,14 +36,36 @@ class ManagedIdentityTest {
     }
 
     @Test
-    void aTokenIsReplacedBeforeItExpires() throws IOException {
-        try (ScriptedServer service = service(0)) {
+    void aTokenThatTheServiceHasKeptEndsWhenItSaysAndNotAWholeLifeLater() throws IOException {
+        long end = Instant.now().getEpochSecond() + 300;
+        try (ScriptedServer service = new ScriptedServer(
+                200, "", "{\"access_token\":\"a\",\"expires_in\":\"86400\",\"expires_on\":\"" + end + "\"}")) {
             ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
-            identity.get();
-            identity.get();
 
-            assertThat(service.asked()).hasSize(2);
+            assertThat(identity.get().end()).isEqualTo(Instant.ofEpochSecond(end));
         }
+    }
+
+    @Test
+    void aTokenWithOnlyALifeEndsAfterIt() throws IOException {
+        try (ScriptedServer service = service(3_600)) {
+            ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
+            Instant before = Instant.now();
+
+            assertThat(identity.get().end().minusSeconds(3_600)).isBetween(before, Instant.now());
+        }
+    }
+
+    /** There is no such file, so nothing could be sent. */
+    @Test
+    void thePodsTokenIsNotSentToAnotherHostInPlainHttp(@TempDir Path directory) {
+        ManagedIdentity identity = new ManagedIdentity(Map.of(
+                "AZURE_AUTHORITY_HOST",
+                "http://login.invalid",
+                "AZURE_FEDERATED_TOKEN_FILE",
+                directory.resolve("none").toString()));
+
+        assertThatIllegalStateException().isThrownBy(identity::get).withMessageContaining("begin it with https://");
     }
 
     @Test
@@ -59,8 +81,7 @@ class ManagedIdentityTest {
                     "AZURE_CLIENT_ID",
                     "me"));
 
-            assertThat(identity.get()).isEqualTo("a.b");
-            assertThat(identity.get()).isEqualTo("a.b");
+            assertThat(identity.get().value()).isEqualTo("a.b");
             assertThat(service.asked())
                     .singleElement()
                     .asString()
@@ -84,7 +105,7 @@ class ManagedIdentityTest {
                     "AZURE_FEDERATED_TOKEN_FILE",
                     file.toString()));
 
-            assertThat(identity.get()).isEqualTo("a.b-c_d");
+            assertThat(identity.get().value()).isEqualTo("a.b-c_d");
             assertThat(service.asked())
                     .singleElement()
                     .asString()
@@ -128,8 +149,7 @@ class ManagedIdentityTest {
         try (ScriptedServer service = new ScriptedServer(200, "", answer)) {
             ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
 
-            assertThat(identity.get()).isEqualTo("a/b");
-            assertThat(identity.get()).isEqualTo("a/b");
+            assertThat(identity.get().value()).isEqualTo("a/b");
             assertThat(service.asked()).hasSize(1);
         }
     }

@@ -8,17 +8,23 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 
-/** Answers all requests with one text, and remembers them, for what the emulator cannot do. */
+/** Answers all requests alike, and remembers them, for what the emulator cannot do. */
 final class ScriptedServer implements AutoCloseable {
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final List<String> asked = new CopyOnWriteArrayList<>();
     private final int status;
     private final String code;
-    private final String body;
+    private final UnaryOperator<String> body;
 
     /** @param code of an error of Azure; empty for none */
     ScriptedServer(int status, String code, String body) throws IOException {
+        this(status, code, asked -> body);
+    }
+
+    /** @param body makes the answer of a request, which it gets as {@link #asked} has it */
+    ScriptedServer(int status, String code, UnaryOperator<String> body) throws IOException {
         this.status = status;
         this.code = code;
         this.body = body;
@@ -33,7 +39,7 @@ final class ScriptedServer implements AutoCloseable {
         if (!code.isEmpty()) {
             exchange.getResponseHeaders().add("x-ms-error-code", code);
         }
-        byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = body.apply(asked.get(asked.size() - 1)).getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 /**
  * Opens keyspaces by addresses such as {@code cassandra://cass1,cass2:9042/app}, whose nodes must be in the data center
  * of this process. {@code ?consistency=LOCAL_SERIAL} stands for {@link CassandraOptions#withLeaderPerDatacenter()}. A
- * user and a password may be in the environment, in {@value OwnSession#USER} and {@value OwnSession#PASSWORD}. TLS is
- * set by the configuration file or the system properties of the driver.
+ * user and a password may be in the environment, in {@value OwnSession#USER} and {@value OwnSession#PASSWORD}, or the
+ * password in a file that {@value OwnSession#PASSWORD_FILE} names. TLS is set by the configuration file or the system
+ * properties of the driver.
  */
 public final class CassandraStoreProvider implements StoreProvider {
     private static final int PORT_DEFAULT = 9042;
@@ -59,7 +60,7 @@ public final class CassandraStoreProvider implements StoreProvider {
         CassandraOptions options =
                 CassandraOptions.of(matcher.group("keyspace")).withTimeout(timeout);
         return new EmulatedLeases(new CassandraRecords(
-                new OwnSession(nodes, environment),
+                new OwnSession(nodes, environment, timeout),
                 matcher.group("local") == null ? options : options.withLeaderPerDatacenter()));
     }
 

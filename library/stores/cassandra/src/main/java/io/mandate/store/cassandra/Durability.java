@@ -1,11 +1,17 @@
 package io.mandate.store.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +24,11 @@ final class Durability {
             "SELECT default_time_to_live FROM system_schema.tables WHERE keyspace_name = ? AND table_name = 'mandate'";
     private static final String SETTINGS =
             "SELECT name, value FROM system_views.settings WHERE name IN ('commitlog_sync', 'paxos_variant')";
+
+    private static final String PAXOS = "paxos_variant";
+
+    /** Every process asks them when it starts, and a cluster may have a thousand. */
+    private static final int OTHER_NODES_MAX = 15;
 
     private Durability() {}
 
@@ -35,8 +46,7 @@ final class Durability {
         SimpleStatement table = SimpleStatement.newInstance(TABLE, options.keyspace());
         return session.executeAsync(table.setTimeout(options.timeout()))
                 .thenAccept(found -> found.currentPage().forEach(row -> requireNoTtl(options, row.getInt(0))))
-                .thenCompose(lasting -> settings(session, options))
-                .thenAccept(settings -> requireSafe(options, settings));
+                .thenCompose(lasting -> checkNodes(session, options));
     }
 
     private static void requireNoTtl(CassandraOptions options, int seconds) {
@@ -47,31 +57,90 @@ final class Durability {
         }
     }
 
-    /** Those of the node that answers; none if this user may not see them, or the server has no such view. */
-    private static CompletionStage<Map<String, String>> settings(CqlSession session, CassandraOptions options) {
-        return session.executeAsync(SimpleStatement.newInstance(SETTINGS).setTimeout(options.timeout()))
-                .handle((found, hidden) -> {
-                    Map<String, String> settings = new HashMap<>();
-                    if (hidden == null) {
-                        for (Row row : found.currentPage()) {
-                            settings.put(String.valueOf(row.getString(0)), String.valueOf(row.getString(1)));
-                        }
-                    }
-                    return settings;
-                });
+    /**
+     * Settings are a node's own. Only the node that answers first is waited for and can refuse the store, so that a
+     * frozen one delays nothing.
+     */
+    private static CompletionStage<Void> checkNodes(CqlSession session, CassandraOptions options) {
+        return session.executeAsync(askSettings(options)).handle((found, failure) -> {
+            if (found == null) {
+                unchecked(options, "any", failure);
+                return null;
+            }
+            Node first = Objects.requireNonNull(found.getExecutionInfo().getCoordinator());
+            Map<String, String> settings = settingsIn(found);
+            requireSafe(options, settings);
+            warnIfUnsafe(options, first, settings);
+            session.getMetadata().getNodes().values().stream()
+                    .filter(node -> !node.equals(first) && node.getOpenConnections() > 0)
+                    .limit(OTHER_NODES_MAX)
+                    .forEach(node -> checkInBackground(session, options, node));
+            return null;
+        });
+    }
+
+    private static void checkInBackground(CqlSession session, CassandraOptions options, Node node) {
+        session.executeAsync(askSettings(options).setNode(node)).whenComplete((found, failure) -> {
+            if (found == null) {
+                unchecked(options, node.getEndPoint(), failure);
+            } else {
+                warnIfUnsafe(options, node, settingsIn(found));
+            }
+        });
+    }
+
+    private static SimpleStatement askSettings(CassandraOptions options) {
+        return SimpleStatement.newInstance(SETTINGS).setTimeout(options.timeout());
+    }
+
+    private static Map<String, String> settingsIn(AsyncResultSet found) {
+        Map<String, String> settings = new HashMap<>();
+        for (Row row : found.currentPage()) {
+            settings.put(String.valueOf(row.getString(0)), String.valueOf(row.getString(1)));
+        }
+        return settings;
+    }
+
+    /** Elections need no right to see the settings, and not every server has the view. */
+    private static void unchecked(CassandraOptions options, Object node, Throwable failure) {
+        Throwable cause = Causes.unwrap(failure);
+        LOG.warn(
+                "store-settings-unchecked store=\"{}\" node={} cause=\"{}\" remedy=\"{}\"",
+                options.store(),
+                LogText.word(node),
+                LogText.escaped(cause.getMessage()),
+                cause instanceof UnauthorizedException
+                        ? "GRANT SELECT ON system_views.settings to this role"
+                        : "see to it that commitlog_sync is batch or group");
     }
 
     static void requireSafe(CassandraOptions options, Map<String, String> settings) {
-        String paxos = settings.getOrDefault("paxos_variant", "");
-        if (paxos.contains("without_linearizable_reads")) {
-            throw new StoreException("a node of " + options.store() + " has paxos_variant: " + paxos
+        if (missesWrites(settings)) {
+            throw new StoreException("a node of " + options.store() + " has paxos_variant: " + settings.get(PAXOS)
                     + ", so a read can miss a renewal: set it to v2 in cassandra.yaml");
         }
+    }
+
+    private static boolean missesWrites(Map<String, String> settings) {
+        return settings.getOrDefault(PAXOS, "").contains("without_linearizable_reads");
+    }
+
+    private static void warnIfUnsafe(CassandraOptions options, Node node, Map<String, String> settings) {
+        String name = LogText.word(node.getEndPoint());
         // It is the default, and loses writes only if replicas lose their power together.
         if (settings.getOrDefault("commitlog_sync", "").equals("periodic")) {
             LOG.warn(
-                    "store-may-lose-writes store=\"{}\" cause=\"commitlog_sync: periodic\" remedy=\"set it to batch\"",
-                    options.store());
+                    "store-may-lose-writes store=\"{}\" node={} cause=\"commitlog_sync: periodic\" remedy=\"set it to"
+                            + " batch\"",
+                    options.store(),
+                    name);
+        }
+        if (missesWrites(settings)) {
+            LOG.warn(
+                    "store-may-read-stale store=\"{}\" node={} cause=\"paxos_variant: {}\" remedy=\"set it to v2\"",
+                    options.store(),
+                    name,
+                    LogText.escaped(settings.get(PAXOS)));
         }
     }
 }

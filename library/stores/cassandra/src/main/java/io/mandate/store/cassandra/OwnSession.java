@@ -4,7 +4,9 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.config.ProgrammaticDriverConfigLoaderBuilder;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnSession implements SessionSource {
     static final String USER = "MANDATE_CASSANDRA_USER";
     static final String PASSWORD = "MANDATE_CASSANDRA_PASSWORD";
+    static final String PASSWORD_FILE = "MANDATE_CASSANDRA_PASSWORD_FILE";
 
     /** By default the driver takes up to a minute between two attempts. */
     private static final Duration RECONNECT_PAUSE_MAX = Duration.ofSeconds(2);
@@ -33,16 +36,25 @@ final class OwnSession implements SessionSource {
     /** Less than the interval. */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(1_500);
 
+    private static final Duration CONNECT_TIMEOUT_OF_DRIVER = Duration.ofSeconds(5);
+
     private static final long CLOSE_MILLIS_MAX = 1_000;
 
     private final List<InetSocketAddress> nodes;
     private final Map<String, String> environment;
+    private final Duration timeout;
     private @Nullable CompletableFuture<CqlSession> session;
     private boolean closed;
 
-    /** @param nodes some of the cluster, all in the data center of this process; host names are resolved later */
+    /** For the default timeout. */
     OwnSession(List<InetSocketAddress> nodes, Map<String, String> environment) {
+        this(nodes, environment, CassandraOptions.TIMEOUT_DEFAULT);
+    }
+
+    /** @param nodes some of the cluster, all in the data center of this process; host names are resolved later */
+    OwnSession(List<InetSocketAddress> nodes, Map<String, String> environment, Duration timeout) {
         this.nodes = nodes;
+        this.timeout = timeout;
         this.environment = environment;
     }
 
@@ -65,22 +77,43 @@ final class OwnSession implements SessionSource {
     }
 
     private CqlSessionBuilder builder() {
-        CqlSessionBuilder builder = CqlSession.builder()
-                .addContactPoints(nodes)
-                .withConfigLoader(DriverConfigLoader.programmaticBuilder()
-                        .withBoolean(DefaultDriverOption.RESOLVE_CONTACT_POINTS, false)
-                        .withString(DefaultDriverOption.LOAD_BALANCING_POLICY_CLASS, "DcInferringLoadBalancingPolicy")
-                        .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, RECONNECT_PAUSE_MAX)
-                        .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, HEARTBEAT_INTERVAL)
-                        .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, HEARTBEAT_TIMEOUT)
-                        .withBoolean(DefaultDriverOption.NETTY_DAEMON, true)
-                        .withInt(DefaultDriverOption.NETTY_IO_SIZE, 1)
-                        .withInt(DefaultDriverOption.NETTY_ADMIN_SIZE, 1)
-                        .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-                        .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-                        .build());
+        CqlSessionBuilder builder = CqlSession.builder().addContactPoints(nodes).withConfigLoader(settings());
         String user = environment.getOrDefault(USER, "");
-        return user.isEmpty() ? builder : builder.withAuthCredentials(user, environment.getOrDefault(PASSWORD, ""));
+        String password = environment.getOrDefault(PASSWORD, "");
+        String file = environment.getOrDefault(PASSWORD_FILE, "");
+        if (user.isEmpty()) {
+            return builder;
+        }
+        return password.isEmpty() && !file.isEmpty()
+                ? builder.withAuthProvider(new PasswordInFile(user, Path.of(file)))
+                : builder.withAuthCredentials(user, password);
+    }
+
+    /** No limit of the driver ends a request before a long timeout does. */
+    private DriverConfigLoader settings() {
+        ProgrammaticDriverConfigLoaderBuilder settings = DriverConfigLoader.programmaticBuilder()
+                .withBoolean(DefaultDriverOption.RESOLVE_CONTACT_POINTS, false)
+                .withString(DefaultDriverOption.LOAD_BALANCING_POLICY_CLASS, "DcInferringLoadBalancingPolicy")
+                .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, RECONNECT_PAUSE_MAX)
+                .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, HEARTBEAT_INTERVAL)
+                .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, HEARTBEAT_TIMEOUT)
+                .withBoolean(DefaultDriverOption.NETTY_DAEMON, true)
+                .withInt(DefaultDriverOption.NETTY_IO_SIZE, 1)
+                .withInt(DefaultDriverOption.NETTY_ADMIN_SIZE, 1)
+                .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
+                .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0);
+        if (timeout.compareTo(HEARTBEAT_INTERVAL) > 0) {
+            settings = settings.withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, timeout)
+                    .withDuration(
+                            DefaultDriverOption.HEARTBEAT_INTERVAL,
+                            timeout.plus(HEARTBEAT_INTERVAL.minus(HEARTBEAT_TIMEOUT)));
+        }
+        if (timeout.compareTo(CONNECT_TIMEOUT_OF_DRIVER) > 0) {
+            settings = settings.withDuration(DefaultDriverOption.CONNECTION_CONNECT_TIMEOUT, timeout)
+                    .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, timeout)
+                    .withDuration(DefaultDriverOption.CONTROL_CONNECTION_TIMEOUT, timeout);
+        }
+        return settings.build();
     }
 
     /** Waits until the connections are closed, for a second at most. */

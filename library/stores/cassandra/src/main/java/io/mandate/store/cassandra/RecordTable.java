@@ -2,6 +2,8 @@ package io.mandate.store.cassandra;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverExecutionProfile;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -10,6 +12,8 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -51,10 +55,18 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
 
     private static CompletionStage<RecordTable> prepare(CqlSession session, CassandraOptions options, String prefix) {
         boolean local = options.perDatacenter();
+        // The preparation takes its timeout from the profile, and not from the statement.
+        DriverExecutionProfile profile = session.getContext()
+                .getConfig()
+                .getDefaultProfile()
+                .withDuration(
+                        DefaultDriverOption.REQUEST_TIMEOUT,
+                        Collections.max(List.of(options.timeout(), CassandraOptions.TIMEOUT_DEFAULT)));
         SimpleStatement select = SimpleStatement.newInstance(
                         "SELECT version, content FROM " + options.tableCql() + " WHERE name = ?")
                 .setConsistencyLevel(local ? DefaultConsistencyLevel.LOCAL_SERIAL : DefaultConsistencyLevel.SERIAL)
                 .setIdempotent(true)
+                .setExecutionProfile(profile)
                 .setTimeout(options.timeout());
         // A missing record has the version null.
         SimpleStatement update = SimpleStatement.newInstance("UPDATE " + options.tableCql()
@@ -66,6 +78,7 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
                 .setConsistencyLevel(local ? DefaultConsistencyLevel.LOCAL_QUORUM : DefaultConsistencyLevel.QUORUM)
                 // So the driver does not repeat it.
                 .setIdempotent(false)
+                .setExecutionProfile(profile)
                 .setTimeout(options.timeout());
         return session.prepareAsync(select)
                 .thenCombine(

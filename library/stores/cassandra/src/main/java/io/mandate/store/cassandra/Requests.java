@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * options. Thread-safe.
  */
 final class Requests implements AutoCloseable {
-    /** More than the driver takes on a busy machine to connect to one node after another. */
-    private static final long OPEN_MILLIS_MAX = 8_000;
+    /** More than the driver takes on a busy machine to connect to one node after another. A longer timeout counts. */
+    private static final long OPEN_MILLIS = 8_000;
 
     /** For leases, and as many for other records: far fewer than the 1,024 at which the driver refuses requests. */
     private static final int UNDER_WAY_MAX = 128;
@@ -59,7 +59,7 @@ final class Requests implements AutoCloseable {
             asked.answer.completeExceptionally(closed());
         } else {
             table().copy()
-                    .orTimeout(OPEN_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                    .orTimeout(Math.max(OPEN_MILLIS, options.timeout().toMillis()), TimeUnit.MILLISECONDS)
                     .thenCompose(open -> inTurn(forLease, asked, () -> question.apply(open)))
                     .whenComplete((value, failure) -> {
                         if (failure == null) {

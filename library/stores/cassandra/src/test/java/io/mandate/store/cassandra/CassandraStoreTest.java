@@ -6,17 +6,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverExecutionProfile;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasStore;
+import io.mandate.testkit.Answers;
+import io.mandate.testkit.LossyProxy;
 import io.mandate.testkit.StoreProcess;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -24,6 +32,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -243,6 +252,87 @@ class CassandraStoreTest {
             }
             assertThat(store.read("keys/1").toCompletableFuture().join().isAbsent())
                     .isTrue();
+        }
+    }
+
+    @Test
+    void commitsThatAreNotSyncedAreToldAndSoIsARoleThatCannotSeeThat() {
+        Cluster.define(ADMINISTRATOR, "CREATE ROLE auditor WITH LOGIN = true AND PASSWORD = 'secret'");
+        Cluster.define(ADMINISTRATOR, "GRANT SELECT ON app.mandate TO auditor");
+        Cluster.define(ADMINISTRATOR, "GRANT SELECT ON system_views.settings TO auditor");
+
+        assertThat(warningsFor("auditor"))
+                .anyMatch(line -> line.matches("store-may-lose-writes .*node=.*commitlog_sync: periodic.*"));
+        assertThat(warningsFor("reader"))
+                .anyMatch(line -> line.matches("store-settings-unchecked .*GRANT SELECT ON system_views.settings.*"));
+    }
+
+    private static List<String> warningsFor(String user) {
+        try (SettingsLog log = new SettingsLog();
+                CasStore store = connect(CLUSTER.addresses().get(0), user)) {
+            Answers.await(() -> store.read("keys/1"));
+            return log.lines;
+        }
+    }
+
+    @Test
+    void aStoreOutlivesThePasswordInItsFile(@TempDir Path directory) throws Exception {
+        Cluster.define(ADMINISTRATOR, "CREATE ROLE rotated WITH LOGIN = true AND PASSWORD = 'first'");
+        Cluster.define(ADMINISTRATOR, "GRANT SELECT ON app.mandate TO rotated");
+        Path file = directory.resolve("password");
+        Map<String, String> login = Map.of(OwnSession.USER, "rotated", OwnSession.PASSWORD_FILE, file.toString());
+        try (LossyProxy relay = new LossyProxy(CLUSTER.addresses().get(0), 0);
+                CasStore store =
+                        new CassandraRecords(new OwnSession(List.of(relay.address()), login), options("app"))) {
+            assertThat(failure(store.read("keys/1"))).contains(file + " cannot be read");
+            Files.writeString(file, "first\n");
+            Answers.await(() -> store.read("keys/1"));
+
+            eventually("Cassandra allows another change", () -> changePassword("rotated", "second"));
+            eventually("the first password is refused", () -> isRefused("rotated", "first"));
+            assertThat(store.read("keys/1")).succeedsWithin(PATIENCE);
+
+            Files.writeString(file, "second\n");
+            relay.silenceConnections();
+            Answers.await(() -> store.read("keys/1"));
+        }
+    }
+
+    private static boolean changePassword(String role, String password) {
+        try {
+            Cluster.define(ADMINISTRATOR, "ALTER ROLE " + role + " WITH PASSWORD = '" + password + "'");
+            return true;
+        } catch (DriverException tooSoon) {
+            return false;
+        }
+    }
+
+    private static boolean isRefused(String role, String password) {
+        try (OwnSession session =
+                new OwnSession(CLUSTER.addresses(), Map.of(OwnSession.USER, role, OwnSession.PASSWORD, password))) {
+            return session.open()
+                    .handle((open, failure) -> String.valueOf(failure).contains("Authentication"))
+                    .join();
+        }
+    }
+
+    @Test
+    void noLimitOfTheDriverIsShorterThanALongTimeout() {
+        Map<String, String> login = Map.of(OwnSession.USER, "app", OwnSession.PASSWORD, "secret");
+        try (OwnSession own = new OwnSession(CLUSTER.addresses(), login, PATIENCE)) {
+            RecordTable table = own.open()
+                    .thenCompose(
+                            session -> RecordTable.open(session, options("app").withTimeout(PATIENCE)))
+                    .join();
+            DriverExecutionProfile profile =
+                    Objects.requireNonNull(table.select().bind().getExecutionProfile());
+
+            assertThat(List.of(
+                            DefaultDriverOption.REQUEST_TIMEOUT,
+                            DefaultDriverOption.HEARTBEAT_TIMEOUT,
+                            DefaultDriverOption.CONNECTION_CONNECT_TIMEOUT,
+                            DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT))
+                    .allMatch(limit -> profile.getDuration(limit).equals(PATIENCE));
         }
     }
 

@@ -1,28 +1,40 @@
 package io.mandate.store.consul;
 
+import io.mandate.election.spi.SecretFile;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.support.HttpRequests;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Sends requests to an agent, each once. Thread-safe. */
 final class ConsulClient implements AutoCloseable {
     private final ConsulOptions options;
     private final HttpRequests requests;
     /** Parameters of all requests. */
-    private final String scope;
+    private final String datacenter;
+
+    private final @Nullable SecretFile tokenFile;
 
     /** @param store its name in messages */
     ConsulClient(String store, ConsulOptions options) {
         this.options = options;
         this.requests =
                 new HttpRequests(store, "mandate-consul", options.timeout(), options.tls(), ConsulClient::remedy);
-        this.scope = (options.datacenter().isEmpty() ? "" : "&dc=" + options.datacenter())
-                + (options.namespace().isEmpty() ? "" : "&ns=" + options.namespace());
+        this.datacenter = options.datacenter().isEmpty() ? "" : "&dc=" + options.datacenter();
+        Path file = options.tokenFile();
+        this.tokenFile = file == null
+                ? null
+                : new SecretFile(
+                        file,
+                        "one line with the secret id of an ACL token",
+                        lines -> lines.size() == 1
+                                && ConsulOptions.isToken(lines.get(0).strip()));
     }
 
     private static String remedy(Throwable failure) {
@@ -58,10 +70,15 @@ final class ConsulClient implements AutoCloseable {
     }
 
     private HttpRequest request(String method, String pathAndQuery, String body) {
-        return HttpRequest.newBuilder(options.agent().resolve(pathAndQuery + scope))
+        return HttpRequest.newBuilder(options.agent().resolve(pathAndQuery + datacenter))
                 .method(method, HttpRequests.once(body))
-                .header("X-Consul-Token", options.token())
+                .header("X-Consul-Token", token())
                 .build();
+    }
+
+    /** Not only after a refusal: to a token that has lost its rights, records may just seem to be missing. */
+    private String token() {
+        return tokenFile == null ? options.token() : tokenFile.lines().get(0).strip();
     }
 
     boolean isClosed() {

@@ -1,7 +1,9 @@
 package io.mandate.store.consul;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param datacenter whose servers keep the records; empty for that of the agent
  * @param namespace of Consul Enterprise; empty for that of the token
  * @param tls whom to trust, and which certificate to show; null for the settings of the JVM
+ * @param partition the admin partition of Consul Enterprise; empty for that of the token
+ * @param tokenFile has the secret id of an ACL token, and takes the place of {@code token}; null for none
  */
 public record ConsulOptions(
         URI agent,
@@ -24,7 +28,9 @@ public record ConsulOptions(
         String token,
         String datacenter,
         String namespace,
-        @Nullable SSLContext tls) {
+        @Nullable SSLContext tls,
+        String partition,
+        @Nullable Path tokenFile) {
     /** What the keys of the records begin with. */
     public static final String ROOT_DEFAULT = "mandate";
 
@@ -51,12 +57,29 @@ public record ConsulOptions(
             throw new IllegalArgumentException("a timeout of " + timeout + " for requests to Consul is not between "
                     + TIMEOUT_MIN + " and " + TIMEOUT_MAX + ": choose another one");
         }
-        if (!TOKEN.matcher(token).matches()) {
+        if (!isToken(token)) {
             throw new IllegalArgumentException(
                     "the token has blanks or other characters that no secret id has: remove them");
         }
         requireName("datacenter", datacenter);
         requireName("namespace", namespace);
+        requireName("partition", partition);
+    }
+
+    /** In the partition of the token, and without a file. */
+    public ConsulOptions(
+            URI agent,
+            String root,
+            Duration timeout,
+            String token,
+            String datacenter,
+            String namespace,
+            @Nullable SSLContext tls) {
+        this(agent, root, timeout, token, datacenter, namespace, tls, "", null);
+    }
+
+    static boolean isToken(String text) {
+        return TOKEN.matcher(text).matches();
     }
 
     private static void requireAgent(URI agent) {
@@ -85,38 +108,53 @@ public record ConsulOptions(
 
     /** With other keys. Elections with different roots have nothing to do with each other. */
     public ConsulOptions withRoot(String prefix) {
-        return new ConsulOptions(agent, prefix, timeout, token, datacenter, namespace, tls);
+        return new ConsulOptions(agent, prefix, timeout, token, datacenter, namespace, tls, partition, tokenFile);
     }
 
     /** With another timeout of requests. */
     public ConsulOptions withTimeout(Duration limit) {
-        return new ConsulOptions(agent, root, limit, token, datacenter, namespace, tls);
+        return new ConsulOptions(agent, root, limit, token, datacenter, namespace, tls, partition, tokenFile);
     }
 
     /** With an ACL token. Its policy must let it write the keys below the root. */
     public ConsulOptions withToken(String secretId) {
-        return new ConsulOptions(agent, root, timeout, secretId, datacenter, namespace, tls);
+        return new ConsulOptions(agent, root, timeout, secretId, datacenter, namespace, tls, partition, null);
+    }
+
+    /** With the ACL token in a file, which is read for each request. It replaces {@link #withToken}, and vice versa. */
+    public ConsulOptions withTokenFile(Path file) {
+        return new ConsulOptions(
+                agent, root, timeout, "", datacenter, namespace, tls, partition, Objects.requireNonNull(file));
     }
 
     /** In another datacenter than the agent's. All candidates of an election must name the same one. */
     public ConsulOptions withDatacenter(String name) {
-        return new ConsulOptions(agent, root, timeout, token, name, namespace, tls);
+        return new ConsulOptions(agent, root, timeout, token, name, namespace, tls, partition, tokenFile);
     }
 
-    /** In a namespace of Consul Enterprise. Other editions ignore it. */
+    /**
+     * In a namespace of Consul Enterprise. Other editions ignore it. If the namespace has not been used, and that of
+     * the token has records below the root, those are used and a warning is logged: fencing tokens must not begin anew.
+     */
     public ConsulOptions withNamespace(String name) {
-        return new ConsulOptions(agent, root, timeout, token, datacenter, name, tls);
+        return new ConsulOptions(agent, root, timeout, token, datacenter, name, tls, partition, tokenFile);
+    }
+
+    /** In an admin partition of Consul Enterprise, under the same rules as {@link #withNamespace}. */
+    public ConsulOptions withPartition(String name) {
+        return new ConsulOptions(agent, root, timeout, token, datacenter, namespace, tls, name, tokenFile);
     }
 
     /** With certificates of its own, for an agent at {@code https://}. */
     public ConsulOptions withTls(SSLContext certificates) {
-        return new ConsulOptions(agent, root, timeout, token, datacenter, namespace, certificates);
+        return new ConsulOptions(
+                agent, root, timeout, token, datacenter, namespace, certificates, partition, tokenFile);
     }
 
     /** Without the token. */
     @Override
     public String toString() {
         return "ConsulOptions[agent=" + agent + ", root=" + root + ", timeout=" + timeout + ", datacenter=" + datacenter
-                + ", namespace=" + namespace + "]";
+                + ", namespace=" + namespace + ", partition=" + partition + "]";
     }
 }

@@ -3,18 +3,22 @@ package io.mandate.store.consul;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreProvider;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Opens Consul by addresses such as {@code consul://localhost:8500}, or {@code consuls://} with TLS. The environment
- * variables {@value #TOKEN_VARIABLE}, {@value #DATACENTER_VARIABLE} and {@value #NAMESPACE_VARIABLE} are optional.
+ * variables {@value #TOKEN_VARIABLE}, or else {@value #TOKEN_FILE_VARIABLE}, {@value #DATACENTER_VARIABLE},
+ * {@value #NAMESPACE_VARIABLE} and {@value #PARTITION_VARIABLE} are optional.
  */
 public final class ConsulStoreProvider implements StoreProvider {
     static final String TOKEN_VARIABLE = "CONSUL_HTTP_TOKEN";
+    static final String TOKEN_FILE_VARIABLE = "CONSUL_HTTP_TOKEN_FILE";
     static final String DATACENTER_VARIABLE = "CONSUL_DATACENTER";
     static final String NAMESPACE_VARIABLE = "CONSUL_NAMESPACE";
+    static final String PARTITION_VARIABLE = "CONSUL_PARTITION";
 
     private final Map<String, String> environment;
 
@@ -43,10 +47,13 @@ public final class ConsulStoreProvider implements StoreProvider {
     }
 
     ConsulOptions options(String address, Duration timeout) {
-        return ConsulOptions.of(URI.create(address.replaceFirst("(?i)^consul", "http")))
+        ConsulOptions options = ConsulOptions.of(URI.create(address.replaceFirst("(?i)^consul", "http")))
                 .withTimeout(timeout)
                 .withToken(environment.getOrDefault(TOKEN_VARIABLE, ""))
                 .withDatacenter(environment.getOrDefault(DATACENTER_VARIABLE, ""))
-                .withNamespace(environment.getOrDefault(NAMESPACE_VARIABLE, ""));
+                .withNamespace(environment.getOrDefault(NAMESPACE_VARIABLE, ""))
+                .withPartition(environment.getOrDefault(PARTITION_VARIABLE, ""));
+        String file = environment.getOrDefault(TOKEN_FILE_VARIABLE, "");
+        return file.isEmpty() || !options.token().isEmpty() ? options : options.withTokenFile(Path.of(file));
     }
 }

@@ -5,6 +5,7 @@ import io.mandate.election.store.Watch;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
  * tell which one, so all who watch are called. Callbacks run under no lock. Thread-safe.
  */
 final class KindWatch {
+    private static final int BAD_REQUEST = 400;
     private static final long WAIT_SECONDS = 30;
 
     /** Consul adds up to a sixteenth, so that not all clients come back at once. */
@@ -23,13 +25,18 @@ final class KindWatch {
     private static final long PAUSE_MILLIS_AFTER_FAILURE = 1_000;
 
     private final ConsulClient client;
+    private final RecordsPlace place;
     private final String path;
     private final List<Runnable> callbacks = new ArrayList<>();
     private boolean running;
 
+    /** Editions without namespaces ignore them in transactions, and refuse them here. */
+    private volatile boolean refusesScope;
+
     /** @param prefix what the keys begin with, up to the slash before the record's number */
-    KindWatch(ConsulClient client, String prefix) {
+    KindWatch(ConsulClient client, RecordsPlace place, String prefix) {
         this.client = client;
+        this.place = place;
         // With a separator the answer does not list the keys.
         this.path = "/v1/kv/" + prefix + "?keys&separator=/&wait=" + WAIT_SECONDS + "s&index=";
     }
@@ -78,12 +85,16 @@ final class KindWatch {
     }
 
     /** Returns the index of the last change, after another change than that of the given index; 0 after a failure. */
-    private long awaitChange(long index) {
+    private long awaitChange(long index) throws InterruptedException {
         try {
-            HttpResponse<String> answer = client.askNow("GET", path + index, "", ANSWER_NANOS_MAX);
+            String scope = refusesScope ? "" : place.scope().get().parameters();
+            HttpResponse<String> answer = client.askNow("GET", path + index + scope, "", ANSWER_NANOS_MAX);
+            if (answer.statusCode() == BAD_REQUEST && answer.body().contains("Enterprise feature")) {
+                refusesScope = true;
+            }
             // There is an index also if there is no key yet, which is the status 404.
             return answer.headers().firstValueAsLong("X-Consul-Index").orElse(0);
-        } catch (StoreException failed) {
+        } catch (StoreException | ExecutionException failed) {
             return 0;
         }
     }

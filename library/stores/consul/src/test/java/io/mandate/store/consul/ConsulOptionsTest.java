@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -70,5 +71,17 @@ class ConsulOptionsTest {
 
         assertThat(provider.options("consul://localhost:8500", ConsulOptions.TIMEOUT_DEFAULT))
                 .isEqualTo(OPTIONS.withToken("secret").withDatacenter("dc2").withNamespace("team"));
+    }
+
+    @Test
+    void theEnvironmentNamesAPartitionAndAFileForATokenThatItLacks() {
+        assertThat(optionsOf(Map.of("CONSUL_HTTP_TOKEN_FILE", "token", "CONSUL_PARTITION", "east")))
+                .isEqualTo(OPTIONS.withTokenFile(Path.of("token")).withPartition("east"));
+        assertThat(optionsOf(Map.of("CONSUL_HTTP_TOKEN_FILE", "token", "CONSUL_HTTP_TOKEN", "secret")))
+                .isEqualTo(OPTIONS.withToken("secret"));
+    }
+
+    private static ConsulOptions optionsOf(Map<String, String> environment) {
+        return new ConsulStoreProvider(environment).options("consul://localhost:8500", ConsulOptions.TIMEOUT_DEFAULT);
     }
 }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.mandate.election.Election;
+import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.fixtures.ConsulCluster;
+import io.mandate.store.support.Json;
 import io.mandate.testkit.Answers;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,6 +21,11 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Mistakes of users and administrators, and what they are told. The agent denies everything without a token. */
 @Tag("servers")
@@ -156,6 +165,58 @@ class ConsulStoreTest {
     }
 
     @Test
+    void aTermOutlivesTheTokenInItsFile(@TempDir Path directory) throws Exception {
+        call(
+                "PUT",
+                "/v1/acl/policy",
+                Json.write(Map.of("Name", "all", "Rules", "key_prefix \"\" { policy = \"write\" }")));
+        Json first = newToken();
+        Path file = Files.writeString(directory.resolve("token"), first.text("SecretID") + "\n");
+        try (LeaseStore store = ConsulStore.connect(options("rotation").withTokenFile(file));
+                Election election = Election.on(store)
+                        .name("billing")
+                        .ttl(Duration.ofSeconds(6))
+                        .join();
+                Leadership leadership = election.lead().get()) {
+            Files.writeString(file, newToken().text("SecretID"));
+            assertThat(call("DELETE", "/v1/acl/token/" + first.text("AccessorID"), "")
+                            .statusCode())
+                    .isEqualTo(200);
+            Instant unrenewed = Instant.now().plusSeconds(6);
+
+            eventually(
+                    "a renewal with the second token",
+                    () -> leadership.term().deadline().isAfter(unrenewed));
+            leadership.term().requireValid(Duration.ZERO);
+        }
+    }
+
+    private static Json newToken() throws Exception {
+        return Json.parse(call("PUT", "/v1/acl/token", "{\"Policies\":[{\"Name\":\"all\"}]}")
+                .body());
+    }
+
+    @Test
+    void aMissingTokenFileIsNamed(@TempDir Path directory) {
+        try (LeaseStore store = ConsulStore.connect(options("file").withTokenFile(directory.resolve("token")))) {
+            assertFailure(store.read("k")).hasMessageContainingAll(directory.toString(), "cannot be read");
+        }
+    }
+
+    @Test
+    void anEditionWithoutNamespacesIgnoresThemAlsoInWatches() {
+        try (ConsulRecords plain = new ConsulRecords(options("edition"));
+                ConsulRecords named = new ConsulRecords(options("edition").withNamespace("team"))) {
+            Answers.await(() -> plain.compareAndSet("probe/1", "", "content", ""));
+            AtomicInteger calls = new AtomicInteger();
+            named.watch("probe/1", calls::incrementAndGet);
+
+            assertThat(Answers.await(() -> named.read("probe/1")).content()).isEqualTo("content");
+            eventually("the watch has begun", calls::get, count -> count > 1);
+        }
+    }
+
+    @Test
     void foreignDataIsNamed() throws Exception {
         try (LeaseStore store = ConsulStore.connect(options("foreign"))) {
             Answers.await(() -> store.compareAndSet("k", 0, "v", 0));
@@ -183,13 +244,11 @@ class ConsulStoreTest {
         ConsulRecords records = new ConsulRecords(ConsulOptions.of(
                         URI.create("http://127.0.0.1:" + other.getAddress().getPort()))
                 .withToken("secret")
-                .withDatacenter("dc2")
-                .withNamespace("team"));
+                .withDatacenter("dc2"));
         try {
             assertFailure(records.read("keys/1")).hasMessageContainingAll("Welcome", "the address of its HTTP API");
             assertFailure(records.compareAndSet("keys/1", "", "content", "")).hasMessageContaining("Welcome");
-            assertThat(asked)
-                    .containsExactly("/v1/txn?consistent&dc=dc2&ns=team secret", "/v1/txn?&dc=dc2&ns=team secret");
+            assertThat(asked).containsExactly("/v1/txn?consistent&dc=dc2 secret", "/v1/txn?&dc=dc2 secret");
         } finally {
             records.close();
             other.stop(0);

@@ -7,6 +7,7 @@ import io.mandate.election.store.records.CasStore;
 import io.mandate.store.aws.AwsClient;
 import io.mandate.store.aws.AwsFailures;
 import io.mandate.store.aws.AwsRequests;
+import io.mandate.store.aws.Repeats;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BatchGetItemRequest;
@@ -25,7 +27,7 @@ import software.amazon.awssdk.services.dynamodb.model.PutItemRequest;
 
 /**
  * Records as items of a table. Each write has a version of its own, which is random: no version returns after an item
- * or the table was deleted. Thread-safe.
+ * or the table was deleted. All attributes are strings, which DynamoDB's Time to Live ignores. Thread-safe.
  */
 final class DynamoDbRecords implements CasStore {
     private static final String VERSION = "version";
@@ -58,8 +60,10 @@ final class DynamoDbRecords implements CasStore {
                         + (options.createsTable() ? " and dynamodb:CreateTable" : "")
                         + " on arn:aws:dynamodb:*:*:table/"
                         + options.table() + " in the IAM policy of this process";
-            case "ProvisionedThroughputExceededException", "ThrottlingException", "RequestLimitExceeded" ->
-                "bill the table by request, or provision more capacity";
+            case "ProvisionedThroughputExceededException" -> "bill the table by request, or provision more capacity";
+            case "ThrottlingException" -> "raise the table's maximum throughput if it has one, or choose a longer TTL";
+            case "RequestLimitExceeded" -> "ask AWS to raise the throughput quota of this account";
+            case "ResourceNotFoundException" -> "see who has deleted the table: in a new one, tokens begin again";
             default -> "";
         };
     }
@@ -79,15 +83,18 @@ final class DynamoDbRecords implements CasStore {
     @Override
     public CompletionStage<List<VersionedRecord>> readAll(List<String> names) {
         return table.ready()
-                .thenCompose(ready -> readAll(names.stream().map(Table::key).toList(), new HashMap<>()))
+                .thenCompose(ready -> readAll(names.stream().map(Table::key).toList(), new HashMap<>(), 1))
                 .thenApply(found -> names.stream()
                         .map(name -> found.getOrDefault(name, VersionedRecord.ABSENT))
                         .toList());
     }
 
-    /** DynamoDB leaves out what exceeds 16 MB or the capacity of the table, but never everything. */
+    /**
+     * DynamoDB leaves out what exceeds 16 MB, 1 MB of a partition or the capacity of the table, but never everything.
+     * It wants a growing pause before the rest is asked for (API reference, BatchGetItem).
+     */
     private CompletableFuture<Map<String, VersionedRecord>> readAll(
-            List<Map<String, AttributeValue>> keys, Map<String, VersionedRecord> found) {
+            List<Map<String, AttributeValue>> keys, Map<String, VersionedRecord> found, int round) {
         BatchGetItemRequest request = BatchGetItemRequest.builder()
                 .requestItems(Map.of(
                         options.table(),
@@ -97,7 +104,7 @@ final class DynamoDbRecords implements CasStore {
                                 .build()))
                 .overrideConfiguration(requests.limits())
                 .build();
-        return requests.ask(
+        return requests.read(
                         keys.stream().map(Table::nameOf).allMatch(CasStore::isLease),
                         "read " + keys.size() + " items",
                         client -> client.batchGetItem(request))
@@ -110,8 +117,15 @@ final class DynamoDbRecords implements CasStore {
                         throw new StoreException(options.store() + " has read none of " + keys.size()
                                 + " items: bill it by request, or provision more capacity");
                     }
-                    return left.isEmpty() ? CompletableFuture.completedFuture(found) : readAll(left, found);
+                    return left.isEmpty()
+                            ? CompletableFuture.completedFuture(found)
+                            : pause(round).thenCompose(over -> readAll(left, found, round + 1));
                 });
+    }
+
+    private static CompletableFuture<Boolean> pause(int round) {
+        return new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, Repeats.pauseMillis(round), TimeUnit.MILLISECONDS);
     }
 
     private List<Map<String, AttributeValue>> left(BatchGetItemResponse answer) {
@@ -122,7 +136,7 @@ final class DynamoDbRecords implements CasStore {
     private VersionedRecord record(Map<String, AttributeValue> item) {
         AttributeValue content = item.get(CONTENT);
         AttributeValue version = item.get(VERSION);
-        if (content == null || version == null) {
+        if (content == null || content.s() == null || version == null || version.s() == null) {
             throw new StoreException("item " + Table.nameOf(item) + " of " + options.store()
                     + " was not written by Mandate: give it a table of its own");
         }
@@ -143,10 +157,8 @@ final class DynamoDbRecords implements CasStore {
         item.put(VERSION, AttributeValue.fromS(version));
         item.put(CONTENT, AttributeValue.fromS(content));
         item.put(SUMMARY, AttributeValue.fromS(summary));
-        PutItemRequest.Builder put = PutItemRequest.builder()
-                .tableName(options.table())
-                .item(item)
-                .overrideConfiguration(requests.sentOnce());
+        PutItemRequest.Builder put =
+                PutItemRequest.builder().tableName(options.table()).item(item).overrideConfiguration(requests.limits());
         if (expectedVersion.isEmpty()) {
             put.conditionExpression("attribute_not_exists(#name)").expressionAttributeNames(Map.of("#name", Table.KEY));
         } else {
@@ -158,7 +170,7 @@ final class DynamoDbRecords implements CasStore {
     }
 
     private CompletionStage<Optional<String>> write(PutItemRequest request, String version) {
-        return requests.ask(
+        return requests.write(
                 CasStore.isLease(Table.nameOf(request.item())),
                 "write an item",
                 client -> client.putItem(request).handle((written, failure) -> {

@@ -5,6 +5,7 @@ import io.mandate.election.store.records.EmulatedLeases;
 import io.mandate.store.aws.AwsClient;
 import io.mandate.store.aws.AwsLocation;
 import io.mandate.store.aws.OwnAwsClient;
+import java.time.Duration;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 
 /**
@@ -25,25 +26,25 @@ public final class DynamoDbStore {
 
     /**
      * Opens a store with a client of its own, which finds its region and credentials as the AWS SDK does: in the
-     * environment, in the files of the AWS command line, in the metadata of the host. Does not connect: the first
-     * request does.
+     * environment, in the files of the AWS command line, in the metadata of the host. Only the first source of
+     * credentials that is configured is asked. Does not connect: the first request does.
      */
     public static LeaseStore connect(DynamoDbOptions options) {
         return connect(AwsLocation.OF_THE_SDK, options);
     }
 
     static LeaseStore connect(AwsLocation location, DynamoDbOptions options) {
-        return new EmulatedLeases(new DynamoDbRecords(client(location), options));
+        return new EmulatedLeases(new DynamoDbRecords(client(location, options.timeout()), options));
     }
 
-    static AwsClient<DynamoDbAsyncClient> client(AwsLocation location) {
-        return OwnAwsClient.of("mandate-dynamodb-network", location, DynamoDbAsyncClient::builder);
+    static AwsClient<DynamoDbAsyncClient> client(AwsLocation location, Duration timeout) {
+        return OwnAwsClient.of("mandate-dynamodb-network", location, timeout, DynamoDbAsyncClient::builder);
     }
 
     /**
      * As {@link #connect(DynamoDbOptions)}, with a client of the application.
      *
-     * @param client stays open when the store is closed. Its retries are not used for writes
+     * @param client stays open when the store is closed. Its retries and its timeouts for calls are not used
      */
     public static LeaseStore on(DynamoDbAsyncClient client, DynamoDbOptions options) {
         return new EmulatedLeases(new DynamoDbRecords(AwsClient.of(client), options));

@@ -3,10 +3,12 @@ package io.mandate.store.dynamodb;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.aws.AwsRequests;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +44,10 @@ final class Table {
             .attributeName(KEY)
             .attributeType(ScalarAttributeType.S)
             .build();
+
+    /** A table whose key of KMS is disabled cannot be read, and is archived after a week. */
+    private static final Set<TableStatus> OUT_OF_SERVICE =
+            EnumSet.of(TableStatus.INACCESSIBLE_ENCRYPTION_CREDENTIALS, TableStatus.ARCHIVING, TableStatus.ARCHIVED);
 
     static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -91,7 +97,7 @@ final class Table {
                 .tableName(options.table())
                 .overrideConfiguration(requests.limits())
                 .build();
-        return requests.ask(
+        return requests.read(
                 true, // Leases wait for it, too.
                 "describe the table",
                 client -> client.describeTable(request).handle((answer, failure) -> {
@@ -120,6 +126,10 @@ final class Table {
         if (found.tableStatus() == TableStatus.CREATING) {
             return CompletableFuture.failedFuture(beingCreated());
         }
+        if (OUT_OF_SERVICE.contains(found.tableStatus())) {
+            return CompletableFuture.failedFuture(new StoreException(options.store() + " has the status "
+                    + found.tableStatus() + ": give DynamoDB access to its KMS key again, or use another table"));
+        }
         if (!found.keySchema().equals(KEY_SCHEMA)
                 || !found.attributeDefinitions().contains(KEY_TYPE)) {
             return CompletableFuture.failedFuture(new StoreException(
@@ -144,7 +154,8 @@ final class Table {
                 .billingMode(BillingMode.PAY_PER_REQUEST)
                 .overrideConfiguration(requests.limits())
                 .build();
-        return requests.ask(
+        return requests.read(
+                false,
                 "create the table",
                 client -> client.createTable(request).handle((answer, failure) -> {
                     if (failure == null || Causes.unwrap(failure) instanceof ResourceInUseException) {

@@ -34,13 +34,13 @@ class BareEnvironmentTest {
     void aMissingRegionIsNamed() throws IOException {
         assertThat(run(""))
                 .contains("DynamoDB table mandate did not describe the table: Unable to load region; set AWS_REGION,"
-                        + " and give this process a role or keys");
+                        + " or name the region in the address");
     }
 
     @Test
     void missingCredentialsAreNamed() throws IOException {
         assertThat(run("eu-central-1"))
-                .contains("DynamoDB table mandate did not describe the table: Unable to load credentials; set"
-                        + " AWS_REGION, and give this process a role or keys");
+                .contains(
+                        "no credentials for AWS came from the role of this host (", "give this process a role or keys");
     }
 }

@@ -11,7 +11,9 @@ final class BareProcess {
 
     public static void main(String[] region) {
         DynamoDbOptions options = DynamoDbOptions.of("mandate").withTimeout(Duration.ofSeconds(60));
-        try (CasStore store = new DynamoDbRecords(DynamoDbStore.client(new AwsLocation(region[0], "")), options)) {
+        // Nothing is sent there.
+        AwsLocation location = new AwsLocation(region[0], "http://127.0.0.1:1");
+        try (CasStore store = new DynamoDbRecords(DynamoDbStore.client(location, options.timeout()), options)) {
             store.read("keys/1").toCompletableFuture().join();
         } catch (CompletionException failed) {
             System.out.println(failed.getCause());

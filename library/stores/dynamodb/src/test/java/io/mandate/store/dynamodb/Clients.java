@@ -15,12 +15,23 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 
 /** Clients of the emulator. */
 final class Clients {
+    static {
+        // Never the credentials of the host.
+        System.setProperty("aws.accessKeyId", "test");
+        System.setProperty("aws.secretAccessKey", "test");
+        System.setProperty("aws.disableEc2Metadata", "true");
+    }
+
     private Clients() {}
 
     /** A store with a client of its own. */
     static DynamoDbRecords records(Dynalite server, DynamoDbOptions options) {
-        return new DynamoDbRecords(
-                DynamoDbStore.client(new AwsLocation(Dynalite.REGION, Dynalite.url(server.address()))), options);
+        return records(server.address(), options);
+    }
+
+    static DynamoDbRecords records(InetSocketAddress address, DynamoDbOptions options) {
+        AwsLocation location = new AwsLocation(Dynalite.REGION, Dynalite.url(address));
+        return new DynamoDbRecords(DynamoDbStore.client(location, options.timeout()), options);
     }
 
     /** Options for a table that the store has created. */

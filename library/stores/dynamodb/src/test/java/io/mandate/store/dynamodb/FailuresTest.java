@@ -6,18 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
-import io.mandate.fixtures.Dynalite;
 import io.mandate.store.aws.AwsClient;
 import io.mandate.store.aws.AwsFailures;
-import io.mandate.store.aws.AwsLocation;
 import io.mandate.store.aws.AwsRequests;
+import io.mandate.testkit.LossyProxy;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 
 /** What a user reads when DynamoDB does not do what it is asked for. */
@@ -25,8 +24,7 @@ class FailuresTest {
     private static final DynamoDbOptions OPTIONS = DynamoDbOptions.of("mandate").withTimeout(Duration.ofSeconds(30));
 
     private static CasStore connect(ScriptedServer server) {
-        return new DynamoDbRecords(
-                DynamoDbStore.client(new AwsLocation("eu-central-1", Dynalite.url(server.address()))), OPTIONS);
+        return Clients.records(server.address(), OPTIONS);
     }
 
     private static String failureOfWrite(ScriptedServer server) {
@@ -55,17 +53,85 @@ class FailuresTest {
                 .contains("ExpiredTokenException (The security token is expired); correct the credentials");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ProvisionedThroughputExceededException, provision more capacity",
+        "ThrottlingException, raise the table's maximum throughput",
+        "RequestLimitExceeded, the throughput quota of this account",
+        "ResourceNotFoundException, tokens begin again"
+    })
+    void eachErrorHasItsRemedy(String code, String remedy) throws Exception {
+        try (ScriptedServer server =
+                        new ScriptedServer().refuse("PutItem", code, "No").refuse("BatchGetItem", code, "No");
+                CasStore store = connect(server)) {
+            assertThat(failure(store.compareAndSet("keys/1", "", "content", "a test")))
+                    .contains(code, remedy);
+            assertThat(failure(store.read("keys/1"))).contains(code, remedy);
+            assertThat(server.requests("BatchGetItem")).hasSizeLessThanOrEqualTo(4);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ProvisionedThroughputExceededException", "RequestLimitExceeded", "ExpiredTokenException"})
+    void aWriteThatWasTurnedAwayIsSentAgain(String code) throws Exception {
+        try (ScriptedServer server =
+                        new ScriptedServer().refuse("PutItem", code, "No").answer("PutItem", 200, "{}");
+                CasStore store = connect(server)) {
+            assertThat(store.compareAndSet("keys/1", "", "content", "a test")
+                            .toCompletableFuture()
+                            .join())
+                    .isPresent();
+        }
+    }
+
+    /** The second attempt would be refused if the first has taken effect. */
     @Test
-    void tooLittleCapacityIsNamed() throws Exception {
+    void aFailureOfTheServerLeavesOpenWhetherTheWriteTookEffect() throws Exception {
         assertThat(failureOfWrite(new ScriptedServer()
-                        .refuse("PutItem", "ProvisionedThroughputExceededException", "The level was exceeded")))
-                .contains("bill the table by request, or provision more capacity");
+                        .answer("PutItem", 500, "{}")
+                        .refuse("PutItem", "ConditionalCheckFailedException", "No")))
+                .contains("did not write an item: status 500");
     }
 
     @Test
-    void aFailureOfTheServerLeavesOpenWhetherTheWriteTookEffect() throws Exception {
-        assertThat(failureOfWrite(new ScriptedServer().answer("PutItem", 500, "{}")))
-                .contains("did not write an item");
+    void aReadIsRepeatedAfterAFailureOfTheServer() throws Exception {
+        try (ScriptedServer server =
+                        new ScriptedServer().answer("BatchGetItem", 500, "{}").answer("BatchGetItem", 200, "{}");
+                CasStore store = connect(server)) {
+            assertThat(store.read("keys/1").toCompletableFuture().join().isAbsent())
+                    .isTrue();
+        }
+    }
+
+    /** DynamoDB's Time to Live deletes only items with a number. */
+    @Test
+    void allAttributesAreStrings() throws Exception {
+        try (ScriptedServer server = new ScriptedServer().answer("PutItem", 200, "{}");
+                CasStore store = connect(server)) {
+            store.compareAndSet("lease/1", "1", "2", "3").toCompletableFuture().join();
+
+            assertThat(server.requests("PutItem"))
+                    .singleElement()
+                    .asString()
+                    .contains("\"S\"")
+                    .doesNotContain("\"N\"");
+        }
+    }
+
+    @Test
+    void anItemWithAVersionOfAnotherTypeIsOfSomebodyElse() throws Exception {
+        try (ScriptedServer server = new ScriptedServer().answer("BatchGetItem", 200, """
+                        {"Responses": {"mandate": [
+                          {"name": {"S": "keys/1"}, "version": {"N": "1"}, "content": {"S": "c"}}]}}""");
+                CasStore store = connect(server)) {
+            assertThat(failure(store.read("keys/1"))).contains("was not written by Mandate");
+        }
+    }
+
+    @Test
+    void aTableWithoutItsKeyOfKmsIsNamed() throws Exception {
+        assertThat(failureOfWrite(new ScriptedServer(", \"TableStatus\": \"INACCESSIBLE_ENCRYPTION_CREDENTIALS\"")))
+                .contains("has the status INACCESSIBLE_ENCRYPTION_CREDENTIALS: give DynamoDB access to its KMS key");
     }
 
     @Test
@@ -92,6 +158,7 @@ class FailuresTest {
                             .join())
                     .extracting(VersionedRecord::content)
                     .containsExactly("of keys/1", "of keys/2", "");
+            assertThat(server.requests("BatchGetItem")).allMatch(read -> read.contains("\"ConsistentRead\":true"));
         }
     }
 
@@ -107,13 +174,28 @@ class FailuresTest {
 
     @Test
     void aSilentServerIsNotWaitedForEver() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-                CasStore store = new DynamoDbRecords(
-                        DynamoDbStore.client(
-                                new AwsLocation("eu-central-1", "http://127.0.0.1:" + silent.getLocalPort())),
-                        OPTIONS.withTimeout(Duration.ofMillis(500)))) {
-            assertThat(failure(store.read("keys/1"))).contains("did not describe the table: no answer within 500 ms");
+        try (ScriptedServer server = new ScriptedServer().answer("BatchGetItem", 200, "{}");
+                LossyProxy proxy = new LossyProxy(server.address(), 0);
+                CasStore store = Clients.records(proxy.address(), OPTIONS.withTimeout(Duration.ofMillis(500)))) {
+            eventually("the SDK has started", () -> answer(store), String::isEmpty);
+
+            eventually(
+                    "a request meets a silent connection",
+                    () -> {
+                        proxy.silenceConnections();
+                        return answer(store);
+                    },
+                    message -> message.endsWith(
+                            "no answer within 500 ms; see whether this host reaches DynamoDB, or allow it more time"));
         }
+    }
+
+    /** Empty if a read succeeds, else why it has failed. */
+    private static String answer(CasStore store) {
+        return store.read("keys/1")
+                .handle((found, failure) -> failure == null ? "" : failure.toString())
+                .toCompletableFuture()
+                .join();
     }
 
     @Test

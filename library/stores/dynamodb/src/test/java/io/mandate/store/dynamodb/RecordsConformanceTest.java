@@ -3,7 +3,6 @@ package io.mandate.store.dynamodb;
 import io.mandate.election.store.records.CasStore;
 import io.mandate.fixtures.Dynalite;
 import io.mandate.store.aws.AwsClient;
-import io.mandate.store.aws.AwsLocation;
 import io.mandate.testkit.CasStoreConformance;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -51,9 +50,7 @@ class RecordsConformanceTest extends CasStoreConformance {
 
     @Override
     protected CasStore connect(InetSocketAddress address, Duration timeout) {
-        return new DynamoDbRecords(
-                DynamoDbStore.client(new AwsLocation("eu-central-1", Dynalite.url(address))),
-                OPTIONS.withTimeout(timeout));
+        return Clients.records(address, OPTIONS.withTimeout(timeout));
     }
 
     @AfterAll

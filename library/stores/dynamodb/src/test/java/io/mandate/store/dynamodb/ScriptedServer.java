@@ -7,10 +7,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Answers requests of the AWS SDK with given texts, for what the emulator cannot do. */
 final class ScriptedServer implements AutoCloseable {
@@ -23,6 +25,7 @@ final class ScriptedServer implements AutoCloseable {
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final Map<String, Queue<Answer>> answers = new ConcurrentHashMap<>();
+    private final Map<String, List<String>> requests = new ConcurrentHashMap<>();
 
     /** With a table that can be used. */
     ScriptedServer() throws IOException {
@@ -57,8 +60,9 @@ final class ScriptedServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         String target = exchange.getRequestHeaders().getFirst("X-Amz-Target");
-        exchange.getRequestBody().readAllBytes();
-        Queue<Answer> left = Objects.requireNonNull(answers.get(target.substring(target.indexOf('.') + 1)), target);
+        String operation = target.substring(target.indexOf('.') + 1);
+        requests(operation).add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+        Queue<Answer> left = Objects.requireNonNull(answers.get(operation), target);
         Answer answer;
         synchronized (this) {
             answer = left.size() > 1 ? left.remove() : left.element();
@@ -68,6 +72,11 @@ final class ScriptedServer implements AutoCloseable {
         exchange.sendResponseHeaders(answer.status, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
+    }
+
+    /** The bodies of those that have come. */
+    List<String> requests(String operation) {
+        return requests.computeIfAbsent(operation, asked -> new CopyOnWriteArrayList<>());
     }
 
     InetSocketAddress address() {

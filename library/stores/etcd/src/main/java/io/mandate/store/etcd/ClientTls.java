@@ -1,6 +1,7 @@
 package io.mandate.store.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.tls.Pem;
 import io.mandate.tls.PemFiles;
 import io.mandate.tls.Reloading;
@@ -101,7 +102,7 @@ final class ClientTls extends SslContext {
         try {
             context.reload();
         } catch (IllegalArgumentException unusable) {
-            LOG.warn("earlier-certificates-kept cause=\"{}\"", unusable.getMessage());
+            LOG.warn("earlier-certificates-kept cause=\"{}\"", LogText.escaped(unusable.getMessage()));
         }
         return context.get();
     }

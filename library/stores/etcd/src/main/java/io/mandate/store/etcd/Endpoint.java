@@ -191,7 +191,7 @@ public record Endpoint(String host, int port, boolean encrypted) {
 
     /** A channel to it. If the server falls silent while an answer is due, the channel fails within 9 seconds. */
     public ManagedChannelBuilder<?> channelBuilder() {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, port)
+        NettyChannelBuilder builder = HostResolver.channelTo(this)
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                 .disableRetry();

@@ -1,6 +1,6 @@
 package io.mandate.store.etcd;
 
-import io.mandate.tls.PemFiles;
+import io.mandate.text.TextFile;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -10,7 +10,11 @@ import java.util.Map;
 
 /** Reads an address with its parameters: see {@link EtcdOptions#ofAddress}. */
 final class EtcdAddress {
-    private static final List<String> PARAMETERS = List.of("cacert", "cert", "key", "user", "password-file");
+    private static final String UNVERIFIED = "insecure-skip-tls-verify";
+    private static final List<String> PARAMETERS =
+            List.of("cacert", "cert", "key", "user", "password-file", UNVERIFIED);
+
+    private static final int PASSWORD_FILE_BYTES_MAX = 1 << 20;
 
     private EtcdAddress() {}
 
@@ -30,6 +34,13 @@ final class EtcdAddress {
 
     private static EtcdSecurity security(Map<String, String> given) {
         EtcdSecurity security = EtcdSecurity.NONE;
+        if (given.containsKey(UNVERIFIED)) {
+            if (!"true".equals(given.get(UNVERIFIED)) || given.containsKey("cacert")) {
+                throw new IllegalArgumentException(UNVERIFIED
+                        + " in the address can only be true, and excludes cacert: to verify the store, remove it");
+            }
+            security = security.withoutVerification();
+        }
         if (given.containsKey("cacert")) {
             security = security.withAuthorities(Path.of(required(given, "cacert")));
         }
@@ -39,17 +50,13 @@ final class EtcdAddress {
         if (given.containsKey("user") || given.containsKey("password-file")) {
             String user = required(given, "user");
             Path file = Path.of(required(given, "password-file"));
-            security = security.withCredentials(
-                    () -> new EtcdCredentials(user, PemFiles.read(file, EtcdAddress::firstLine)));
+            security = security.withCredentials(() -> new EtcdCredentials(user, password(file)));
         }
         return security;
     }
 
-    private static String firstLine(String bytes) {
-        return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
-                .lines()
-                .findFirst()
-                .orElse("");
+    private static String password(Path file) {
+        return TextFile.read(file, PASSWORD_FILE_BYTES_MAX).firstLine();
     }
 
     private static String required(Map<String, String> given, String name) {

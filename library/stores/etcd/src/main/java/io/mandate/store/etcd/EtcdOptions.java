@@ -53,7 +53,8 @@ public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int g
     /**
      * Reads an address such as {@code etcds://a:2379,b:2379?cacert=ca.pem&user=billing&password-file=secret}. The
      * parameters are {@code cacert}, {@code cert} with {@code key}, and {@code user} with {@code password-file}, whose
-     * first line is read for each login. Their values are encoded as in a URL.
+     * first line is read for each login. Their values are encoded as in a URL. In place of {@code cacert},
+     * {@code insecure-skip-tls-verify=true} {@linkplain EtcdSecurity#withoutVerification accepts every certificate}.
      *
      * @throws IllegalArgumentException if an endpoint or a parameter is wrong
      */

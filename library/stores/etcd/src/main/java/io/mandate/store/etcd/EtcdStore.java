@@ -6,6 +6,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalDelete;
 import io.mandate.election.store.ConditionalPut;
@@ -35,10 +36,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The election library's store on anything that speaks etcd v3: a Mandate cluster, a Mandate node in this JVM, or etcd
@@ -60,14 +64,13 @@ import java.util.zip.CRC32C;
  * <p>Thread-safe.
  */
 public final class EtcdStore implements LeaseStore {
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdStore.class);
+
     private static final long MANDATE_TTL_MILLIS_MIN = 100;
     private static final long ETCD_TTL_MILLIS_MIN = 2_000;
     private static final long ETCD_TTL_MILLIS_STEP = 1_000;
 
-    private static final String PERMISSIONS =
-            " (an election NAME needs readwrite for the prefixes NAME/ and mandate/history/NAME)";
-
-    private static final int RESPONSE_BYTES_MAX = 64 << 20;
+    static final int RESPONSE_BYTES_MAX = 64 << 20;
 
     private final Endpoints endpoints;
     private final Unary unary;
@@ -76,6 +79,7 @@ public final class EtcdStore implements LeaseStore {
     private final Watches watches;
     private final RequestIds requestIds = new RequestIds();
     private final StoreGuarantees guarantees;
+    private final AtomicBoolean raisedTtlTold = new AtomicBoolean();
     private final int groups;
     private final long timeoutMillis;
     /**
@@ -256,8 +260,12 @@ public final class EtcdStore implements LeaseStore {
         return answer.getKvsList().stream().map(EtcdStore::entry).toList();
     }
 
-    /** In one transaction, which only reads. */
     private CompletableFuture<List<RangeResponse>> ranges(List<RangeRequest> ranges) {
+        return Batches.ask(ranges, this::rangesAtOnce);
+    }
+
+    /** In one transaction, which only reads. */
+    private CompletableFuture<List<RangeResponse>> rangesAtOnce(List<RangeRequest> ranges) {
         TxnRequest.Builder all = TxnRequest.newBuilder();
         ranges.forEach(range -> all.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
         return translated(unary.ask(KVGrpc.getTxnMethod(), all.build(), StoreMetadata.none()))
@@ -286,6 +294,10 @@ public final class EtcdStore implements LeaseStore {
     public CompletableFuture<List<CasResult>> compareAndSetAll(List<ConditionalPut> changes, long leaseId) {
         RequestLimits.requireBatchOfWrites(
                 changes.stream().map(ConditionalPut::key).toList());
+        return Batches.ask(changes, some -> swapAtOnce(some, leaseId));
+    }
+
+    private CompletableFuture<List<CasResult>> swapAtOnce(List<ConditionalPut> changes, long leaseId) {
         TxnRequest txn = Transactions.all(
                 changes.stream().map(change -> swap(change, leaseId)).toList());
         return unary.ask(KVGrpc.getTxnMethod(), attempt -> txn, requestIds.of(leaseId))
@@ -342,6 +354,10 @@ public final class EtcdStore implements LeaseStore {
     public CompletableFuture<List<Boolean>> deleteAll(List<ConditionalDelete> removals) {
         RequestLimits.requireBatchOfWrites(
                 removals.stream().map(ConditionalDelete::key).toList());
+        return Batches.ask(removals, this::deleteAtOnce);
+    }
+
+    private CompletableFuture<List<Boolean>> deleteAtOnce(List<ConditionalDelete> removals) {
         TxnRequest txn = Transactions.all(removals.stream()
                 .map(removal -> Transactions.delete(key(removal.key()), removal.creation()))
                 .toList());
@@ -358,10 +374,25 @@ public final class EtcdStore implements LeaseStore {
                 LeaseGrantRequest.newBuilder().setTTL((ttlMillis + 999) / 1_000).build();
         return translated(ofLeases.ask(LeaseGrpc.getLeaseGrantMethod(), request, StoreMetadata.ttlMillis(ttlMillis)))
                 .thenApply(granted -> {
+                    if (granted.getTTL() > request.getTTL()) {
+                        tellRaisedTtl(ttlMillis, granted.getTTL() * 1_000);
+                    }
                     ttlMillisByLease.put(granted.getID(), ttlMillis);
                     requestIds.begin(granted.getID());
                     return new LeaseGrant(granted.getID(), ttlMillis);
                 });
+    }
+
+    /** etcd grants no less than one and a half of its election timeouts. That is safe, and delays a failover. */
+    private void tellRaisedTtl(long askedMillis, long grantedMillis) {
+        if (!raisedTtlTold.getAndSet(true)) {
+            LOG.warn(
+                    "ttl-raised store=\"{}\" asked-ms={} granted-ms={} remedy=\"choose that TTL, or shorten the"
+                            + " --election-timeout of the store\"",
+                    LogText.escaped(endpoints.name()),
+                    askedMillis,
+                    grantedMillis);
+        }
     }
 
     @Override
@@ -431,9 +462,10 @@ public final class EtcdStore implements LeaseStore {
         return translated(unary.ask(KVGrpc.getTxnMethod(), request, requestIds.of(leaseId)));
     }
 
-    /** Whether the store found the request malformed, and so did nothing. */
+    /** Whether the store found the request malformed or too large, and so did nothing. For short answers. */
     static boolean isRefused(Throwable failure) {
-        return Status.fromThrowable(failure).getCode() == Status.Code.INVALID_ARGUMENT;
+        Status status = Status.fromThrowable(failure);
+        return status.getCode() == Status.Code.INVALID_ARGUMENT || Refusals.isTooLarge(status);
     }
 
     static boolean isNoSuchLease(Throwable failure) {
@@ -454,11 +486,9 @@ public final class EtcdStore implements LeaseStore {
         }
         String words = cause instanceof StatusRuntimeException refused
                 ? refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()
+                        + Refusals.remedy(refused.getStatus())
                 : "no answer within " + timeoutMillis + " ms";
-        return new StoreException(
-                "the store at " + endpoints.name() + " refused or failed: " + words
-                        + (words.endsWith("permission denied") ? PERMISSIONS : ""),
-                cause);
+        return new StoreException("the store at " + endpoints.name() + " refused or failed: " + words, cause);
     }
 
     private static ByteString key(String key) {

@@ -95,7 +95,7 @@ final class Greeting {
                         channel,
                         MetadataUtils.newAttachHeadersInterceptor(StoreMetadata.hello()),
                         MetadataUtils.newCaptureMetadataInterceptor(headers, trailers)),
-                // The status is for root only.
+                // In etcd 3.5, the status is for root only.
                 ClusterGrpc.getMemberListMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(attemptMillis, TimeUnit.MILLISECONDS),
                 MemberListRequest.getDefaultInstance());

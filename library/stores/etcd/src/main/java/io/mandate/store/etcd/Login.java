@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.Deadline;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
@@ -16,6 +17,7 @@ import io.mandate.etcdapi.AuthenticateRequest;
 import io.mandate.etcdapi.WatchResponse;
 import io.mandate.store.support.Json;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -30,13 +32,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class Login {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final long LOGIN_SECONDS_MAX = 10;
+
+    /** A login gets this time, or that of the call that waits for it if that is longer. */
+    private static final long LOGIN_SECONDS = 10;
 
     /** A simple token lasts while it is used, but on the other members only for their TTL: 5 minutes by default. */
     private static final long RENEW_MILLIS_MAX = 120_000;
 
     /** Between logins that nobody waits for, and after a refused one. */
     private static final long PAUSE_MILLIS = 500;
+
+    private static final String SUPPLIER_FAILED = "the supplier of credentials has failed: ";
 
     /** @param text empty while the store has authentication disabled */
     private record Token(String text, long renewNanos) {}
@@ -79,7 +85,7 @@ final class Login {
 
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-            CompletableFuture<Token> token = token(next);
+            CompletableFuture<Token> token = token(next, options.getDeadline());
             return new SimpleForwardingClientCall<>(
                     next.newCall(method, options.withCallCredentials(new Presented(token)))) {
                 @Override
@@ -95,9 +101,9 @@ final class Login {
             };
         }
 
-        private CompletableFuture<Token> token(Channel channel) {
+        private CompletableFuture<Token> token(Channel channel, @Nullable Deadline ofCall) {
             Token token = current.get();
-            return token == null ? logIn(channel) : CompletableFuture.completedFuture(token);
+            return token == null ? logIn(channel, ofCall) : CompletableFuture.completedFuture(token);
         }
 
         private void renewIfDue(Channel channel) {
@@ -105,17 +111,17 @@ final class Login {
             long nowNanos = System.nanoTime();
             if (token != null && nowNanos - token.renewNanos >= 0 && nowNanos - pauseEndNanos >= 0) {
                 pauseEndNanos = after(PAUSE_MILLIS);
-                logIn(channel);
+                logIn(channel, null);
             }
         }
 
-        private synchronized CompletableFuture<Token> logIn(Channel channel) {
+        private synchronized CompletableFuture<Token> logIn(Channel channel, @Nullable Deadline ofCall) {
             if (latest == null
                     || (latest.isDone()
                             && (!latest.isCompletedExceptionally() || System.nanoTime() - pauseEndNanos >= 0))) {
                 latest = CompletableFuture.supplyAsync(
                         () -> {
-                            String text = authenticate(channel);
+                            String text = authenticate(channel, ofCall);
                             Token token = new Token(text, after(renewMillis(text, System.currentTimeMillis())));
                             current.set(token);
                             return token;
@@ -129,11 +135,15 @@ final class Login {
             return latest;
         }
 
-        private String authenticate(Channel channel) {
+        private String authenticate(Channel channel, @Nullable Deadline ofCall) {
+            String oddity = "";
             try {
                 EtcdCredentials given = credentials.get();
+                oddity = oddityOf(given.password());
+                long ofCallMillis = ofCall == null ? 0 : ofCall.timeRemaining(TimeUnit.MILLISECONDS);
                 return AuthGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(LOGIN_SECONDS_MAX, TimeUnit.SECONDS)
+                        .withDeadlineAfter(
+                                Math.max(TimeUnit.SECONDS.toMillis(LOGIN_SECONDS), ofCallMillis), TimeUnit.MILLISECONDS)
                         .authenticate(AuthenticateRequest.newBuilder()
                                 .setName(given.user())
                                 .setPassword(given.password())
@@ -144,16 +154,33 @@ final class Login {
                 if (text.endsWith("authentication is not enabled")) {
                     return "";
                 }
-                throw text.contains("authentication failed")
-                                || failed.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
+                if (text.contains("authentication failed")) {
+                    throw refusal(text + oddity, null);
+                }
+                throw failed.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED
                         ? refusal(text, null)
                         : Status.UNAVAILABLE
                                 .withDescription(text)
                                 .withCause(failed.getCause())
                                 .asRuntimeException();
+            } catch (IllegalArgumentException unusable) {
+                throw refusal(SUPPLIER_FAILED + unusable.getMessage(), unusable);
             } catch (RuntimeException failed) {
-                throw refusal("the supplier of credentials has failed: " + failed, failed);
+                throw refusal(SUPPLIER_FAILED + failed, failed);
             }
+        }
+
+        /** What an editor may have done to a password's file, and nobody sees in it. */
+        private static String oddityOf(String password) {
+            if (password.isEmpty()) {
+                return "; the password is empty";
+            }
+            if (!password.equals(password.strip())) {
+                return "; the password begins or ends with a blank";
+            }
+            return Normalizer.isNormalized(password, Normalizer.Form.NFC)
+                    ? ""
+                    : "; the password has decomposed accents";
         }
 
         /** gRPC does not let credentials fail with the store's own code, INVALID_ARGUMENT. */

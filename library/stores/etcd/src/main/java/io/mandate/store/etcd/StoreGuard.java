@@ -11,6 +11,7 @@ import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.WrongElectionException;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -275,7 +276,10 @@ public final class StoreGuard implements Guard<StoreChanges> {
         try {
             forgetTheOldest();
         } catch (RuntimeException failure) {
-            LOG.warn("operations-not-forgotten resource={} cause=\"{}\"", resource, failure.toString());
+            LOG.warn(
+                    "operations-not-forgotten resource={} cause=\"{}\"",
+                    LogText.word(resource),
+                    LogText.escaped(failure.toString()));
         }
     }
 

@@ -13,7 +13,6 @@ import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -36,16 +35,6 @@ final class Unary {
 
     /** With how many tokens one request is sent: the last one, a newer one, and one from a login of its own. */
     static final int TOKENS_MAX = 3;
-
-    /** After these, either the outcome of the request is unknown, or another attempt may succeed. */
-    private static final Set<Status.Code> WORTH_REPEATING = Set.of(
-            Status.Code.UNAVAILABLE,
-            Status.Code.DEADLINE_EXCEEDED,
-            Status.Code.CANCELLED,
-            Status.Code.UNKNOWN,
-            Status.Code.INTERNAL,
-            Status.Code.ABORTED,
-            Status.Code.RESOURCE_EXHAUSTED);
 
     private final Endpoints endpoints;
     private final Endpoints.Lane lane;
@@ -147,7 +136,7 @@ final class Unary {
                 next();
                 return;
             }
-            if (!WORTH_REPEATING.contains(status.getCode()) && !isOfLearner(status)) {
+            if (!Refusals.isWorthRepeating(status)) {
                 link.answered();
                 answer.completeExceptionally(status.asRuntimeException());
                 return;
@@ -164,11 +153,6 @@ final class Unary {
                 answer.completeExceptionally(unreachable(status));
             }
         }
-    }
-
-    /** A member of etcd that was removed and added again is a learner at the same address, and refuses most calls. */
-    private static boolean isOfLearner(Status status) {
-        return "etcdserver: rpc not supported for learner".equals(status.getDescription());
     }
 
     private StoreException unreachable(Status status) {

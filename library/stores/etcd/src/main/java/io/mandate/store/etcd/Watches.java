@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.Watch;
 import io.mandate.etcdapi.WatchCancelRequest;
 import io.mandate.etcdapi.WatchCreateRequest;
@@ -195,7 +196,10 @@ final class Watches implements AutoCloseable {
             stream = null;
             if (!closed) {
                 endpoints.leave(link);
-                LOG.debug("watch-stream-broken store=\"{}\" cause=\"{}\"", endpoints.name(), cause);
+                LOG.debug(
+                        "watch-stream-broken store=\"{}\" cause=\"{}\"",
+                        LogText.escaped(endpoints.name()),
+                        LogText.escaped(cause));
                 later(
                         RETRIES.pause(failuresInARow++, ThreadLocalRandom.current())
                                 .toMillis(),

@@ -15,6 +15,7 @@ import io.mandate.etcdapi.AuthUserChangePasswordRequest;
 import io.mandate.etcdapi.AuthUserGrantRoleRequest;
 import io.mandate.server.auth.AuthOptions;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -139,11 +140,15 @@ class LoginTest {
                 .hasMessageContaining("authentication failed")
                 .hasMessageNotContaining("wrong-password");
         assertThat(logins).hasValue(1);
+        password = "pasted ";
+        assertThatThrownBy(this::connect).hasMessageContaining("ends with a blank");
 
         Path file = directory.resolve("password");
         String address = node.address() + "?user=root&password-file=" + file;
         assertThatThrownBy(() -> EtcdStore.connect(address)).hasMessageContaining("there is no such file");
         Files.writeString(file, "first\n");
+        EtcdStore.connect(address).close();
+        Files.writeString(file, "\uFEFFfirst\r\n", StandardCharsets.UTF_16LE);
         EtcdStore.connect(address).close();
     }
 }

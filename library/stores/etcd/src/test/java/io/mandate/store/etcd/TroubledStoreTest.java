@@ -4,9 +4,13 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.BindableService;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.mandate.election.store.CasResult;
+import io.mandate.etcdapi.AuthGrpc;
+import io.mandate.etcdapi.AuthenticateRequest;
+import io.mandate.etcdapi.AuthenticateResponse;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
@@ -16,6 +20,7 @@ import io.mandate.etcdapi.WatchResponse;
 import io.mandate.testkit.LossyProxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,6 +33,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that is overloaded, silent, or no longer what it was. */
 @Tag("integration")
@@ -97,9 +104,10 @@ class TroubledStoreTest {
         }
     }
 
-    @Test
-    void aMemberThatHasBecomeALearnerIsLeftForTheNext() throws Exception {
-        Status refusal = Status.FAILED_PRECONDITION.withDescription("etcdserver: rpc not supported for learner");
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdserver: rpc not supported for learner", "etcdserver: not capable"})
+    void aMemberThatIsALearnerOrHasJustJoinedIsLeftForTheNext(String text) throws Exception {
+        Status refusal = Status.FAILED_PRECONDITION.withDescription(text);
         try (ScriptedStore learner = new ScriptedStore(settings -> settings.addService(reads(() -> refusal)));
                 ScriptedStore voter = new ScriptedStore(settings -> settings.addService(reads(() -> Status.OK)));
                 EtcdStore store = connect(Duration.ofSeconds(30), learner.address(), voter.address())) {
@@ -154,6 +162,56 @@ class TroubledStoreTest {
                 EtcdStore store = connect(Duration.ofSeconds(30), server.address())) {
             store.watch("k", () -> begun.complete(true));
             assertThat(begun.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    @Test
+    void aWatchThatACompactionHasEndedIsCreatedAgainAndCallsBack() throws Exception {
+        AtomicBoolean behind = new AtomicBoolean(true);
+        AtomicInteger calls = new AtomicInteger();
+        try (ScriptedStore server = new ScriptedStore(settings -> settings.addService(watches((id, answers) -> {
+                    answers.onNext(created(id));
+                    if (behind.getAndSet(false)) {
+                        answers.onNext(WatchResponse.newBuilder()
+                                .setWatchId(id)
+                                .setCanceled(true)
+                                .setCompactRevision(9)
+                                .build());
+                    }
+                })));
+                EtcdStore store = connect(Duration.ofSeconds(30), server.address())) {
+            store.watch("k", calls::incrementAndGet);
+            eventually("the watch has begun twice", () -> calls.get() == 2);
+        }
+    }
+
+    @Test
+    void aLoginGetsAsMuchTimeAsTheRequestThatWaitsForIt() throws Exception {
+        CompletableFuture<Long> secondsLeft = new CompletableFuture<>();
+        BindableService logins = new AuthGrpc.AuthImplBase() {
+            @Override
+            public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> answer) {
+                secondsLeft.complete(
+                        Objects.requireNonNull(Context.current().getDeadline()).timeRemaining(TimeUnit.SECONDS));
+                answer.onNext(AuthenticateResponse.getDefaultInstance());
+                answer.onCompleted();
+            }
+        };
+        try (ScriptedStore server = new ScriptedStore(settings -> settings.addService(logins))) {
+            EtcdStore.connect(EtcdOptions.ofAddress(server.address())
+                            .withRequestTimeout(Duration.ofSeconds(60))
+                            .withSecurity(EtcdSecurity.NONE.withCredentials("app", "secret")))
+                    .close();
+
+            assertThat(secondsLeft.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isGreaterThan(10);
+        }
+    }
+
+    @Test
+    void theLargestBatchIsSplitForMandateToo() throws Exception {
+        try (EmbeddedNode node = new EmbeddedNode();
+                EtcdStore store = connect(Duration.ofSeconds(30), node.address())) {
+            LargestBatch.assertAnsweredBy(store);
         }
     }
 

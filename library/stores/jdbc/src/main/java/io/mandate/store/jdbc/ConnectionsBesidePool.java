@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,7 @@ final class ConnectionsBesidePool implements Connections {
                 "store-shares-pool cause=\"{}\" consequence=\"terms end if the application uses all connections for a"
                         + " TTL\" remedy=\"open the store by its URL (Spring Boot: mandate.store.url), or give it a"
                         + " pool of its own with JdbcStore.borrowing\"",
-                cause);
+                LogText.escaped(cause));
     }
 
     @Override

@@ -1,10 +1,13 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.jdbc.RowCount;
 import io.mandate.election.store.StoreException;
+import java.sql.Connection;
+import java.sql.SQLException;
 
 /** The databases that a store knows, for the definition of its table in a migration. */
 public enum Dialect {
-    /** PostgreSQL from 10 on, and databases that speak its protocol, such as CockroachDB. */
+    /** PostgreSQL from 10 on, and databases that speak its protocol. */
     POSTGRESQL("VARCHAR", "BYTEA"),
 
     /** MySQL and MariaDB. */
@@ -17,7 +20,16 @@ public enum Dialect {
     SQL_SERVER("NVARCHAR", "VARBINARY(MAX)"),
 
     /** Oracle. */
-    ORACLE("VARCHAR", "BLOB");
+    ORACLE("VARCHAR", "BLOB"),
+
+    /** CockroachDB, which calls itself PostgreSQL and has the same table. */
+    COCKROACHDB("VARCHAR", "BYTEA"),
+
+    /** A database of Spanner in GoogleSQL. */
+    SPANNER("STRING", "BYTES(MAX)"),
+
+    /** A database of Spanner in its dialect of PostgreSQL, by way of Spanner's own driver. */
+    SPANNER_POSTGRESQL("VARCHAR", "BYTEA");
 
     private final String textType;
     private final String bytesType;
@@ -35,10 +47,21 @@ public enum Dialect {
             case "H2" -> H2;
             case "Microsoft SQL Server" -> SQL_SERVER;
             case "Oracle" -> ORACLE;
+            case "Google Cloud Spanner" -> SPANNER;
+            case "Google Cloud Spanner PostgreSQL" -> SPANNER_POSTGRESQL;
             default ->
                 throw new StoreException("there are no elections on a database of the kind '" + product
-                        + "': use PostgreSQL, MySQL, MariaDB, H2, SQL Server, Oracle or CockroachDB");
+                        + "': use PostgreSQL, MySQL, MariaDB, H2, SQL Server, Oracle, CockroachDB or Spanner");
         };
+    }
+
+    /** As {@link #of(String)}, but asks a server that calls itself PostgreSQL. */
+    static Dialect of(Connection connection) throws SQLException {
+        Dialect named = of(connection.getMetaData().getDatabaseProductName());
+        return named == POSTGRESQL
+                        && Queries.text(connection, "SELECT version()").contains("CockroachDB")
+                ? COCKROACHDB
+                : named;
     }
 
     /**
@@ -47,13 +70,30 @@ public enum Dialect {
      * @param table as in {@link JdbcOptions#table}
      */
     public String tableDefinition(String table) {
-        return "CREATE TABLE " + inSql(table) + " (name " + textType + "(32) NOT NULL PRIMARY KEY, version " + textType
-                + "(100) NOT NULL, content " + bytesType + " NOT NULL, summary " + textType + "(200))";
+        String key = "name " + textType + "(32) NOT NULL";
+        String others = ", version " + textType + "(100) NOT NULL, content " + bytesType + " NOT NULL, summary "
+                + textType + "(200))";
+        return "CREATE TABLE " + inSql(table) + " (" + key
+                + (this == SPANNER ? others + " PRIMARY KEY (name)" : " PRIMARY KEY" + others);
     }
 
-    /** A name as a statement has it: MySQL has other quotes. */
+    /** A name as a statement has it: MySQL and GoogleSQL have other quotes. */
     String inSql(String name) {
-        return this == MYSQL ? name.replace('"', '`') : name;
+        return this == MYSQL || this == SPANNER ? name.replace('"', '`') : name;
+    }
+
+    boolean isSpanner() {
+        return this == SPANNER || this == SPANNER_POSTGRESQL;
+    }
+
+    /** Whether a failover may lose commits, depending on a set-up that only the user knows. */
+    boolean needsDeclaredReplication() {
+        return this != H2 && this != COCKROACHDB && !isSpanner();
+    }
+
+    /** Spanner's driver counts truly with auto-commit. */
+    RowCount rowCount() {
+        return this == SQL_SERVER ? RowCount.SQL_SERVER : RowCount.REPORTED;
     }
 
     /**
@@ -64,7 +104,7 @@ public enum Dialect {
         return switch (this) {
             case POSTGRESQL -> "CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE '' END";
             case MYSQL -> "CASE WHEN concat(@@global.read_only) IN ('0', 'OFF') THEN '' ELSE 'standby' END";
-            case H2, SQL_SERVER, ORACLE -> "";
+            case H2, SQL_SERVER, ORACLE, COCKROACHDB, SPANNER, SPANNER_POSTGRESQL -> "";
         };
     }
 }

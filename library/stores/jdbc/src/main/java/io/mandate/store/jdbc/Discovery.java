@@ -1,8 +1,10 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +36,18 @@ final class Discovery {
     /** Fails if the database of the connection is none for elections. */
     Found of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
-        Dialect dialect = Dialect.of(product);
+        Dialect dialect = Dialect.of(connection);
         if (dialect == Dialect.POSTGRESQL) {
             return PostgresSafeguards.discover(connection, this);
         }
-        requireNoLoss(dialect, product);
+        requireNoLoss(dialect, dialect == Dialect.COCKROACHDB ? "CockroachDB" : product);
         Safeguards safeguards = switch (dialect) {
             case MYSQL -> new MySqlSafeguards(this);
             case SQL_SERVER -> this::beginOnSqlServer;
             case ORACLE -> this::beginOnOracle;
+            case COCKROACHDB -> this::beginOnCockroach;
+            case SPANNER -> used -> beginOnSpanner(used, "");
+            case SPANNER_POSTGRESQL -> used -> beginOnSpanner(used, "SPANNER.");
             case H2, POSTGRESQL -> any -> Safeguards.Session.PLAIN;
         };
         return new Found(new RecordSql(dialect, table(), dialect.role()), safeguards);
@@ -72,6 +77,38 @@ final class Discovery {
         return Safeguards.Session.PLAIN;
     }
 
+    /** Follower reads are some seconds old, and a read-only session may be one on a standby cluster. */
+    private Safeguards.Session beginOnCockroach(Connection connection) throws SQLException {
+        List<String> settings = Queries.rows(
+                        connection,
+                        "SELECT current_setting('default_transaction_use_follower_reads'),"
+                                + " current_setting('transaction_read_only')")
+                .get(0);
+        requireSetting("default_transaction_use_follower_reads", settings.get(0), "off");
+        if (settings.get(1).equals("on")) {
+            throw UnsuitableServerException.standby(table(), " (transaction_read_only is on)");
+        }
+        return Safeguards.Session.PLAIN;
+    }
+
+    /** The driver answers these itself. Partitioned DML may run twice, and reports only a lower bound of its rows. */
+    private Safeguards.Session beginOnSpanner(Connection connection, String prefix) throws SQLException {
+        String show = "SHOW VARIABLE " + prefix;
+        requireSetting("read_only_staleness", Queries.text(connection, show + "READ_ONLY_STALENESS"), "STRONG");
+        String mode = Queries.text(connection, show + "AUTOCOMMIT_DML_MODE");
+        // The mode with a fallback partitions only statements that change very many rows.
+        requireSetting(
+                "autocommit_dml_mode", mode.startsWith("TRANSACTIONAL") ? "TRANSACTIONAL" : mode, "TRANSACTIONAL");
+        return Safeguards.Session.PLAIN;
+    }
+
+    private void requireSetting(String name, String value, String needed) throws UnsuitableServerException {
+        if (!value.equals(needed)) {
+            throw new UnsuitableServerException("the connection for table " + table() + " has " + name + " = " + value
+                    + ", with which its answers may be out of date: give the store connections with " + needed);
+        }
+    }
+
     /** Returns the timeline that a server has answered; empty for none, which is null in Oracle. */
     static String requirePrimary(String table, @Nullable String timeline) throws UnsuitableServerException {
         if (RecordVersion.STANDBY.equals(timeline)) {
@@ -86,12 +123,14 @@ final class Discovery {
             throw new StoreException("a failover that loses commits is not noticed on " + product + ": a later leader"
                     + " could get the fencing token of an earlier one. Replicate synchronously, or use PostgreSQL");
         }
-        if (options.replication() == Replication.UNDECLARED && dialect != Dialect.H2 && warned.add(product)) {
+        if (options.replication() == Replication.UNDECLARED
+                && dialect.needsDeclaredReplication()
+                && warned.add(product)) {
             LOG.warn(
                     "replication-undeclared table={} database=\"{}\" remedy=\"if no failover loses commits, declare"
                             + " Replication.SYNCHRONOUS; otherwise fencing tokens may repeat\"",
-                    table(),
-                    product);
+                    LogText.word(table()),
+                    LogText.escaped(product));
         }
     }
 
@@ -109,8 +148,8 @@ final class Discovery {
         if (warned.add(cause)) {
             LOG.warn(
                     "commits-may-be-lost table={} cause=\"{}\" consequence=\"fencing tokens may repeat\" remedy=\"{}\"",
-                    table(),
-                    cause,
+                    LogText.word(table()),
+                    LogText.escaped(cause),
                     remedy);
         }
     }

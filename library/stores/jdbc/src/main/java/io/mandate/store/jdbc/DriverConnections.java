@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ final class DriverConnections implements Connections {
             retiredUntilNanos = now - AGE_NANOS_MAX;
             giveBack(fresh);
         } catch (SQLException | RuntimeException refused) {
-            LOG.debug("connection-not-replaced cause=\"{}\"", refused.getMessage());
+            LOG.debug("connection-not-replaced cause=\"{}\"", LogText.escaped(refused.getMessage()));
         } finally {
             replacing.set(false);
         }

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
- * Elections on a relational database: PostgreSQL, MySQL, MariaDB, H2, SQL Server, Oracle, CockroachDB.
+ * Elections on a relational database: PostgreSQL, MySQL, MariaDB, H2, SQL Server, Oracle, CockroachDB, Spanner.
  *
  * <pre>{@code
  * LeaseStore store = JdbcStore.on(dataSource);

@@ -3,6 +3,7 @@ package io.mandate.store.jdbc;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreProvider;
 import io.mandate.election.store.records.EmulatedLeases;
+import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -12,11 +13,13 @@ import java.util.Properties;
 
 /**
  * Opens databases by their URL, with the driver on the class path. A user and a password may be in the URL as the
- * driver has it, or in the environment, in {@value #USER} and {@value #PASSWORD}.
+ * driver has it, or in the environment, in {@value #USER} and {@value #PASSWORD}. Instead of the password,
+ * {@value #PASSWORD_FILE} may name a file that has it. That is read at each login, so the password can be rotated.
  */
 public final class JdbcStoreProvider implements StoreProvider {
     static final String USER = "MANDATE_JDBC_USER";
     static final String PASSWORD = "MANDATE_JDBC_PASSWORD";
+    static final String PASSWORD_FILE = "MANDATE_JDBC_PASSWORD_FILE";
 
     @Override
     public List<String> schemes() {
@@ -35,6 +38,10 @@ public final class JdbcStoreProvider implements StoreProvider {
     }
 
     LeaseStore open(String address, Properties properties, JdbcOptions options) {
+        return open(address, properties, options, System.getenv());
+    }
+
+    LeaseStore open(String address, Properties properties, JdbcOptions options, Map<String, String> environment) {
         try {
             DriverManager.getDriver(address);
         } catch (SQLException none) {
@@ -42,11 +49,21 @@ public final class JdbcStoreProvider implements StoreProvider {
                     + address.replaceFirst("^([^:]*:[^:]*).*", "$1") + ":…: write it as in " + example()
                     + ", and add the driver of the database to the class path (for the command: drivers/)");
         }
-        Properties login = login(System.getenv());
+        Properties login = login(environment);
         properties.stringPropertyNames().forEach(name -> login.setProperty(name, properties.getProperty(name)));
-        DriverConnections connections = new DriverConnections(Login.at(address, login, options.timeout()));
+        DriverConnections connections = new DriverConnections(
+                environment.getOrDefault(PASSWORD_FILE, "").isEmpty() || properties.getProperty("password") != null
+                        ? Login.at(address, login, options.timeout())
+                        : passwordFile(environment).login(address, login, options.timeout()));
         return new EmulatedLeases(
                 new JdbcRecords(connections, address.startsWith("jdbc:postgresql:") ? connections : null, options));
+    }
+
+    private static PasswordFile passwordFile(Map<String, String> environment) {
+        if (!environment.getOrDefault(PASSWORD, "").isEmpty()) {
+            throw new IllegalArgumentException(PASSWORD + " and " + PASSWORD_FILE + " are both set: unset one of them");
+        }
+        return new PasswordFile(Path.of(environment.getOrDefault(PASSWORD_FILE, "")));
     }
 
     static Properties login(Map<String, String> environment) {

@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.records.CasStore;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -134,7 +135,7 @@ final class Notifications {
 
     private void lost(@Nullable String cause) {
         if (!failing && !isClosed()) {
-            LOG.warn("notifications-lost cause=\"{}\" consequence=\"changes are polled\"", cause);
+            LOG.warn("notifications-lost cause=\"{}\" consequence=\"changes are polled\"", LogText.escaped(cause));
         }
         failing = true;
     }
@@ -177,6 +178,12 @@ final class Notifications {
 
         /** Returns when the connection is old, so that its owner can replace it. */
         private boolean hear(Connection connection) throws SQLException {
+            if (Dialect.of(connection) == Dialect.COCKROACHDB) {
+                // It has no LISTEN, and each failure here would close the store's idle connections.
+                LOG.info("notifications-given-up cause=\"CockroachDB has none\" consequence=\"changes are polled\"");
+                closed.countDown();
+                return true;
+            }
             long startNanos = System.nanoTime();
             while (isWanted() && System.nanoTime() - startNanos < DriverConnections.AGE_NANOS_MAX) {
                 // The server may have disappeared without a reset, or have changed its role.

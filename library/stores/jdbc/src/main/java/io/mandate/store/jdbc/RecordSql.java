@@ -52,6 +52,10 @@ record RecordSql(Dialect dialect, String table, String timeline) {
 
     /** What an administrator has to run if the user may not create the table. */
     String setup(String user) {
+        if (dialect.isSpanner()) {
+            // Its users have roles of IAM.
+            return dialect.tableDefinition(table);
+        }
         return dialect.tableDefinition(table) + "; GRANT SELECT, INSERT, UPDATE ON " + name() + " TO " + user;
     }
 }

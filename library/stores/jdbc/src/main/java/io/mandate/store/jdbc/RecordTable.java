@@ -83,7 +83,7 @@ final class RecordTable {
                 if (sql.writesNameTimeline()) {
                     statement.setString(place, expected.timeline());
                 }
-                return hasWritten(statement);
+                return hasWritten(statement, name);
             } catch (SQLException failure) {
                 if (creates && SqlFailures.isDuplicate(failure)) {
                     return false;
@@ -95,14 +95,18 @@ final class RecordTable {
     }
 
     private String text(boolean creates, String name) {
-        return (creates ? sql.insert() : sql.update()) + (notifies ? Notifications.clause(name) : "");
+        return sql.dialect().rowCount().text(creates ? sql.insert() : sql.update()) + notification(name);
     }
 
-    private static boolean hasWritten(PreparedStatement statement) throws SQLException {
-        if (!statement.execute()) {
-            return statement.getUpdateCount() == 1;
+    private String notification(String name) {
+        return notifies ? Notifications.clause(name) : "";
+    }
+
+    private boolean hasWritten(PreparedStatement statement, String name) throws SQLException {
+        if (notification(name).isEmpty()) {
+            return sql.dialect().rowCount().execute(statement) > 0;
         }
-        try (ResultSet notified = statement.getResultSet()) {
+        try (ResultSet notified = statement.executeQuery()) {
             return notified.next();
         }
     }

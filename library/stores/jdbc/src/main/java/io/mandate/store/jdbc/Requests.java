@@ -1,8 +1,10 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -164,7 +166,10 @@ final class Requests {
                 connections.discard(connection);
             }
         } catch (SQLException | RuntimeException notClosed) {
-            LOG.debug("connection-not-closed store=\"{}\" cause=\"{}\"", store, notClosed.getMessage());
+            LOG.debug(
+                    "connection-not-closed store=\"{}\" cause=\"{}\"",
+                    LogText.escaped(store),
+                    LogText.escaped(notClosed.getMessage()));
         } finally {
             end(worker, givenBack);
         }
@@ -331,8 +336,13 @@ final class Requests {
                 aborted = true;
                 try {
                     connection.abort(Runnable::run);
+                } catch (SQLFeatureNotSupportedException asOnSpanner) {
+                    // Its driver ends a statement at the timeout by itself.
                 } catch (SQLException | RuntimeException notAborted) {
-                    LOG.warn("connection-not-aborted store=\"{}\" cause=\"{}\"", store, notAborted.getMessage());
+                    LOG.warn(
+                            "connection-not-aborted store=\"{}\" cause=\"{}\"",
+                            LogText.escaped(store),
+                            LogText.escaped(notAborted.getMessage()));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.jdbc.SqlStates;
 import io.mandate.election.store.StoreException;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -12,19 +13,17 @@ final class SqlFailures {
     /** Serialization failure; PostgreSQL's deadlock; H2's update of a row that has just changed. */
     private static final Set<String> CONFLICTS = Set.of("40001", "40P01", "90131");
 
-    /** A duplicate key in PostgreSQL and H2. */
+    /** A duplicate key, in most databases. */
     private static final String DUPLICATE = "23505";
 
     /** Any violated constraint, in the other databases. */
     private static final String VIOLATION = "23000";
 
-    /** A duplicate key in MySQL, SQL Server and Oracle. */
+    /** A duplicate key in MySQL, and from drivers for SQL Server and Oracle that are not recognized. */
     private static final Set<Integer> DUPLICATE_CODES = Set.of(1062, 2627, 1);
 
-    /** No such table: PostgreSQL; MySQL and H2; H2 if it finds similar names, or none; SQL Server. */
-    private static final Set<String> MISSING_TABLES = Set.of("42P01", "42S02", "42S03", "42S04", "S0002");
-
-    private static final int ORACLE_MISSING_TABLE = 942;
+    /** No such table: PostgreSQL; most others; H2 if it finds similar names, or none. */
+    private static final Set<String> MISSING_TABLES = Set.of("42P01", "42S02", "42S03", "42S04");
 
     /** No such function, not permitted, not supported; Amazon Aurora without logical replication; no such setting. */
     private static final Set<String> MISSING_FUNCTIONS = Set.of("42883", "42501", "0A000", "55000", "42704");
@@ -32,14 +31,14 @@ final class SqlFailures {
     /** PostgreSQL: the session has such a prepared statement already, or has none. */
     private static final Set<String> PREPARED_ELSEWHERE = Set.of("42P05", "26000");
 
-    /** Class 42 nearly everywhere; PostgreSQL's missing schema; those of H2 and of SQL Server. */
-    private static final Pattern DEFINITIONS = Pattern.compile("42.*|3F000|90079|90096|S0.*");
+    /** Class 42 nearly everywhere; PostgreSQL's missing schema; those of H2. */
+    private static final Pattern DEFINITIONS = Pattern.compile("42.*|3F000|90079|90096");
 
     /** A broken connection; a read-only transaction; a server that shuts down; H2's broken connection. */
     private static final Pattern UNSOUND = Pattern.compile("08.*|25006|57P.*|90067|90098|90121");
 
-    /** A server that is read-only: MySQL (3), SQL Server, Oracle. A node of Galera that has left its cluster. */
-    private static final Set<Integer> UNSOUND_CODES = Set.of(1290, 1792, 1836, 3906, 16000, 1047);
+    /** A server of MySQL that is read-only (3). A node of Galera that has left its cluster. */
+    private static final Set<Integer> UNSOUND_CODES = Set.of(1290, 1792, 1836, 1047);
 
     private SqlFailures() {}
 
@@ -56,7 +55,7 @@ final class SqlFailures {
     }
 
     private static String state(SQLException failure) {
-        return failure.getSQLState() == null ? "" : failure.getSQLState();
+        return SqlStates.of(failure);
     }
 
     /** Whether nothing was written in favour of another transaction, so that the statement may be repeated. */
@@ -75,7 +74,7 @@ final class SqlFailures {
     }
 
     static boolean isMissingTable(SQLException failure) {
-        return MISSING_TABLES.contains(state(failure)) || failure.getErrorCode() == ORACLE_MISSING_TABLE;
+        return MISSING_TABLES.contains(state(failure));
     }
 
     static boolean isMissingFunction(SQLException failure) {

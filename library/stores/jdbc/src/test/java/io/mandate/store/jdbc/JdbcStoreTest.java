@@ -80,16 +80,17 @@ class JdbcStoreTest {
         calls.add(Fake.source(() -> {
             throw new IllegalStateException("HikariDataSource has been closed");
         }));
-        calls.add(Fake.source(() -> closed));
         calls.add(Fake.source(() -> null));
+        // Last, because a connection that is given back may start a second worker for the next request.
+        calls.add(Fake.source(() -> closed));
         DataSource unreliable = Fake.source(() -> (calls.isEmpty() ? database : calls.remove()).getConnection());
 
         try (LeaseStore store = JdbcStore.on(unreliable, OPTIONS)) {
             assertThat(calls).as("nothing connects before the first request").hasSize(4);
             assertThat(failureOf(store)).contains("database table mandate", "Connection refused");
             assertThat(failureOf(store)).contains("database table mandate", "has been closed");
-            assertThat(failureOf(store)).contains("database table mandate", "already closed");
             assertThat(failureOf(store)).contains("database table mandate", "null");
+            assertThat(failureOf(store)).contains("database table mandate", "already closed");
             assertWorks(store);
         }
     }

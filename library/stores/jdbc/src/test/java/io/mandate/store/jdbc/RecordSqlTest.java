@@ -48,9 +48,9 @@ class RecordSqlTest {
                 .isEqualTo("UPDATE mandate SET version = ?, content = ?, summary = ? WHERE name = ? AND version = ?");
     }
 
-    /** It speaks PostgreSQL's protocol, and has none of the functions that tell the timeline. */
+    /** A database that speaks PostgreSQL's protocol, and has none of the functions that tell the timeline. */
     @Test
-    void cockroachIsAskedWhetherItIsAStandbyAndForNothingElse() {
+    void aServerWithoutTimelinesIsAskedWhetherItIsAStandbyAndForNothingElse() {
         RecordSql sql = new RecordSql(Dialect.POSTGRESQL, "mandate", Dialect.POSTGRESQL.role());
 
         assertThat(sql.update())
@@ -71,7 +71,9 @@ class RecordSqlTest {
         "MariaDB, MYSQL",
         "H2, H2",
         "Microsoft SQL Server, SQL_SERVER",
-        "Oracle, ORACLE"
+        "Oracle, ORACLE",
+        "Google Cloud Spanner, SPANNER",
+        "Google Cloud Spanner PostgreSQL, SPANNER_POSTGRESQL"
     })
     void aDialectIsFoundByTheNameOfTheDatabase(String product, Dialect dialect) {
         assertThat(Dialect.of(product)).isEqualTo(dialect);
@@ -91,7 +93,8 @@ class RecordSqlTest {
         "MYSQL, mariadb",
         "H2, h2",
         "SQL_SERVER, sqlserver",
-        "ORACLE, oracle"
+        "ORACLE, oracle",
+        "SPANNER, spanner"
     })
     void theMigrationInTheJarMakesTheSameTable(Dialect dialect, String vendor) throws IOException {
         try (InputStream file =

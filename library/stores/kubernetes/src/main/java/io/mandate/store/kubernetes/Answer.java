@@ -79,7 +79,7 @@ final class Answer {
     private String remedy(String message, String namespace) {
         Matcher user = NOT_PERMITTED.matcher(message);
         if (status() == UNAUTHORIZED || message.contains("system:anonymous")) {
-            return ". Give a token that is of this cluster, and has not expired";
+            return ". Give a token or a certificate that is of this cluster, and has not expired";
         }
         if (user.find()) {
             return ". It needs this role: kubectl create role mandate --namespace=" + namespace

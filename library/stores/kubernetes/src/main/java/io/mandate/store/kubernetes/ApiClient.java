@@ -3,8 +3,10 @@ package io.mandate.store.kubernetes;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
-import io.mandate.store.support.BearerToken;
+import io.mandate.store.kubernetes.Credentials.Shown;
 import io.mandate.store.support.HttpRequests;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,7 @@ final class ApiClient implements AutoCloseable {
     private static final long IDLE_THREAD_SECONDS = 10;
 
     private final KubernetesOptions options;
-    private final BearerToken tokens;
+    private final Credentials credentials;
     private final Set<Call> owed = ConcurrentHashMap.newKeySet();
     private final AtomicInteger threads = new AtomicInteger();
     /** Discards tasks after closing: their answers have failed already. */
@@ -59,13 +62,20 @@ final class ApiClient implements AutoCloseable {
         this.server = options.server().toString().replaceFirst("/+$", "");
         this.name = "Kubernetes at " + server + ", namespace " + options.namespace();
         this.slots = new RequestSlots(name, UNDER_WAY_MAX, options.timeout());
-        this.tokens = new BearerToken(name, options.token());
+        this.credentials = new Credentials(name, options);
+        this.connections = new Connections(this::open);
+    }
+
+    private HttpClient open(Access access) {
         // With HTTP/2 all requests would share a connection, and Java's client does not notice when it is dead.
-        this.connections = new Connections(() -> HttpClient.newBuilder()
+        HttpClient.Builder client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(options.tls())
-                .executor(executor)
-                .build());
+                .sslContext(access.tls())
+                .executor(executor);
+        if (access.proxy() != null) {
+            client.proxy(ProxySelector.of(access.proxy()));
+        }
+        return client.build();
     }
 
     private Thread thread(Runnable task) {
@@ -81,15 +91,14 @@ final class ApiClient implements AutoCloseable {
 
     /**
      * Sends a request. The answer may have any status; without one, the stage fails with a {@link StoreException}
-     * within the timeout.
+     * within the timeout, and the pauses that {@link Throttling} adds to it.
      *
      * @param forLease whether it goes before the requests for other records
      * @param path below the address of the server
      * @param body in JSON; empty for none
      */
     CompletableFuture<Answer> send(boolean forLease, String method, String path, String body) {
-        Call call = new Call(method, path, body, HttpRequests.text());
-        call.answer.orTimeout(options.timeout().toNanos(), TimeUnit.NANOSECONDS);
+        Call call = new Call(forLease, method, path, body, HttpRequests.text(), options.timeout());
         return begin(call, () -> slots.send(forLease, call.answer, () -> executor.execute(call)));
     }
 
@@ -100,8 +109,7 @@ final class ApiClient implements AutoCloseable {
      * @param line gets each line of an answer with status 200
      */
     CompletableFuture<Void> stream(String path, Duration limit, Consumer<String> line) {
-        Call call = new Call("GET", path, "", new LineHandler(line));
-        call.answer.orTimeout(limit.plus(options.timeout()).toNanos(), TimeUnit.NANOSECONDS);
+        Call call = new Call(false, "GET", path, "", new LineHandler(line), limit.plus(options.timeout()));
         connections.add(call.answer);
         return begin(call, () -> executor.execute(call)).thenAccept(answer -> {
             if (answer.status() != Answer.OK) {
@@ -136,7 +144,7 @@ final class ApiClient implements AutoCloseable {
             if (failure instanceof TimeoutException && client != null) {
                 connections.unanswered(client);
             }
-            throw storeException(failure);
+            throw storeException(failure, call.sentWith, call.waitsForCredentials);
         });
     }
 
@@ -144,20 +152,39 @@ final class ApiClient implements AutoCloseable {
         call.answer.completeExceptionally(new StoreException(name + " has been closed here: open another connection"));
     }
 
-    private StoreException storeException(Throwable failure) {
+    private StoreException storeException(Throwable failure, @Nullable Access sentWith, boolean waitsForCredentials) {
         if (failure instanceof StoreException known) {
             return known;
         }
+        String late = " within " + options.timeout().toMillis() + " ms: ";
+        if (failure instanceof TimeoutException && waitsForCredentials) {
+            return new StoreException(
+                    "the source of the credentials for " + name + " has not answered" + late
+                            + "see why it is slow, or allow it more time",
+                    failure);
+        }
         if (failure instanceof TimeoutException) {
             return new StoreException(
-                    name + " has not answered within " + options.timeout().toMillis()
-                            + " ms: see whether it is overloaded, or allow it more time",
+                    name + " has not answered" + late + "see whether it is overloaded, or allow it more time"
+                            + aboutProxy(sentWith),
                     failure);
         }
         String remedy = failure instanceof SSLException
-                ? "give it the certificate of the authority that signed the server's"
+                ? "give it the certificate of the authority that signed the server's, and use a name that is in the"
+                        + " server's certificate"
                 : "see whether it runs, and whether this is its address";
-        return new StoreException(name + " cannot be reached: " + remedy + " (" + failure + ")", failure);
+        return new StoreException(
+                name + " cannot be reached: " + remedy + aboutProxy(sentWith) + " (" + failure + ")", failure);
+    }
+
+    private static String aboutProxy(@Nullable Access sentWith) {
+        InetSocketAddress proxy = sentWith == null ? null : sentWith.proxy();
+        if (proxy != null) {
+            return "; see also the proxy " + proxy.getHostString() + ":" + proxy.getPort();
+        }
+        return System.getenv("HTTPS_PROXY") == null && System.getenv("https_proxy") == null
+                ? ""
+                : "; Java ignores HTTPS_PROXY, so if the server is behind it, set proxy-url or -Dhttps.proxyHost";
     }
 
     boolean isClosed() {
@@ -172,29 +199,42 @@ final class ApiClient implements AutoCloseable {
         executor.shutdown();
     }
 
-    /** A request. Its steps run on threads of this client, because the source of the token may block. */
+    /** A request. Its steps run on threads of this client, because the source of the credentials may block. */
     private final class Call implements Runnable {
         private final HttpRequest.Builder request;
         private final String method;
         private final String body;
         private final BodyHandler<String> handler;
         private final CompletableFuture<HttpResponse<String>> answer = new CompletableFuture<>();
-        private final long endNanos = System.nanoTime() + options.timeout().toNanos();
+        private final Deadline deadline;
+        private final Throttling throttling;
         private volatile @Nullable HttpClient client;
+        private volatile @Nullable Access sentWith;
+        private volatile boolean waitsForCredentials;
         private boolean refused;
 
-        Call(String method, String path, String body, BodyHandler<String> handler) {
+        Call(boolean forLease, String method, String path, String body, BodyHandler<String> handler, Duration limit) {
             this.request = HttpRequest.newBuilder(URI.create(server + path))
                     .setHeader("Content-Type", "application/json")
                     .setHeader("User-Agent", "mandate");
             this.method = method;
             this.body = body;
             this.handler = handler;
+            this.deadline = new Deadline(answer, limit);
+            this.throttling = new Throttling(forLease, options.timeout());
         }
 
         @Override
         public void run() {
-            step(() -> send(tokens.get()));
+            step(() -> send(await(credentials::present)));
+        }
+
+        private Shown await(Supplier<Shown> source) {
+            client = null;
+            waitsForCredentials = true;
+            Shown shown = source.get();
+            waitsForCredentials = false;
+            return shown;
         }
 
         private void step(Runnable step) {
@@ -207,54 +247,71 @@ final class ApiClient implements AutoCloseable {
             }
         }
 
-        private void send(String token) {
-            if (!token.isEmpty()) {
-                request.setHeader("Authorization", "Bearer " + token);
+        private void send(Shown shown) {
+            if (answer.isDone()) {
+                return;
             }
-            request.method(method, HttpRequests.once(body));
-            HttpClient used = connections.present();
+            Access access = shown.joined();
+            HttpRequest.Builder signed = request.copy().method(method, HttpRequests.once(body));
+            if (!access.token().isEmpty()) {
+                signed.setHeader("Authorization", "Bearer " + access.token());
+            }
+            access.impersonation().forEach(header -> signed.header(header.getKey(), header.getValue()));
+            HttpClient used = connections.present(access);
             client = used;
-            CompletableFuture<HttpResponse<String>> exchange = used.sendAsync(request.build(), handler);
+            sentWith = access;
+            CompletableFuture<HttpResponse<String>> exchange = used.sendAsync(signed.build(), handler);
             exchange.whenComplete((response, failure) -> {
                 if (failure == null) {
                     connections.answered(used);
-                    step(() -> receive(response, token));
+                    receive(response, shown);
                 } else {
-                    answer.completeExceptionally(Causes.unwrap(failure));
+                    broke(Causes.unwrap(failure), shown);
                 }
             });
             answer.whenComplete((response, failure) -> exchange.cancel(true));
         }
 
-        private void receive(HttpResponse<String> response, String token) {
-            switch (response.statusCode()) {
-                case Answer.UNAUTHORIZED -> {
-                    String other = refused ? token : tokens.instead(token);
-                    refused = true;
-                    if (other.equals(token)) {
-                        answer.complete(response);
-                    } else {
-                        send(other);
+        private void broke(Throwable failure, Shown shown) {
+            answer.completeExceptionally(failure);
+            if (failure instanceof SSLException) {
+                executor.execute(() -> {
+                    try {
+                        credentials.reloadCertificates(shown);
+                    } catch (StoreException unusable) {
+                        // The last certificates stay, and the request has said why they fail.
                     }
-                }
-                case Answer.TOO_MANY_REQUESTS -> {
-                    long pauseMillis = retryAfterMillis(response);
-                    if (pauseMillis < TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime())) {
-                        later(pauseMillis, this);
-                    } else {
-                        answer.complete(response);
-                    }
-                }
-                default -> answer.complete(response);
+                });
             }
         }
-    }
 
-    private static long retryAfterMillis(HttpResponse<?> response) {
-        return response.headers()
-                .firstValue("Retry-After")
-                .filter(seconds -> seconds.matches("[0-9]{1,9}"))
-                .map(seconds -> TimeUnit.SECONDS.toMillis(Long.parseLong(seconds)))
-                .orElse(Long.MAX_VALUE);
+        private void receive(HttpResponse<String> response, Shown shown) {
+            if (response.statusCode() == Answer.UNAUTHORIZED && !refused) {
+                refused = true;
+                executor.execute(() -> step(() -> repeatWithOther(response, shown)));
+            } else if (response.statusCode() == Answer.TOO_MANY_REQUESTS) {
+                throttling
+                        .pause(response.headers())
+                        .ifPresentOrElse(this::repeatAfter, () -> answer.complete(response));
+            } else {
+                answer.complete(response);
+            }
+        }
+
+        private void repeatWithOther(HttpResponse<String> refusal, Shown shown) {
+            Shown other = await(() -> credentials.instead(shown));
+            if (other.equals(shown)) {
+                answer.complete(refusal);
+            } else {
+                send(other);
+            }
+        }
+
+        private void repeatAfter(Throttling.Pause pause) {
+            if (pause.isAdded()) {
+                deadline.postpone(Duration.ofMillis(pause.millis()));
+            }
+            later(pause.millis(), this);
+        }
     }
 }

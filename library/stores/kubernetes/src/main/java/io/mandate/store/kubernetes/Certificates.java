@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Certificates in PEM, as Kubernetes gives them, for TLS. */
 final class Certificates {
+    private static final String NO_TLS = "this JVM has no TLS: see its settings javax.net.ssl.*";
 
     private Certificates() {}
 
@@ -17,32 +18,53 @@ final class Certificates {
         try {
             return SSLContext.getDefault();
         } catch (GeneralSecurityException broken) {
-            throw new IllegalStateException("this JVM has no TLS: see its settings javax.net.ssl.*", broken);
+            throw new IllegalStateException(NO_TLS, broken);
         }
     }
 
     static SSLContext trusting(String authority) {
-        return context(authority, null);
+        return context(trust(authority), null);
     }
 
     static SSLContext trusting(String authority, String certificate, String key) {
+        KeyManager[] keys = keys(certificate, key);
+        return context(trust(authority), keys);
+    }
+
+    /** Without an authority those of the JVM are trusted, and without a certificate the client has none. */
+    static SSLContext of(String authority, String certificate, String key) {
+        if (authority.isEmpty() && certificate.isEmpty()) {
+            return ofJvm();
+        }
+        return context(
+                authority.isEmpty() ? null : trust(authority), certificate.isEmpty() ? null : keys(certificate, key));
+    }
+
+    private static KeyManager[] keys(String certificate, String key) {
         try {
-            return context(authority, Pem.keys(certificate, key).getKeyManagers());
+            return Pem.keys(certificate, key).getKeyManagers();
         } catch (GeneralSecurityException unusable) {
             throw new IllegalArgumentException(
                     "the client's certificate and its key cannot be used together: " + unusable.getMessage(), unusable);
         }
     }
 
-    private static SSLContext context(String authority, KeyManager @Nullable [] keys) {
+    private static TrustManager[] trust(String authority) {
         try {
-
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys, new TrustManager[] {Pem.trust(authority)}, null);
-            return context;
+            return new TrustManager[] {Pem.trust(authority)};
         } catch (GeneralSecurityException unusable) {
             throw new IllegalArgumentException(
                     "the authority's certificate cannot be used: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    private static SSLContext context(TrustManager @Nullable [] trust, KeyManager @Nullable [] keys) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys, trust, null);
+            return context;
+        } catch (GeneralSecurityException broken) {
+            throw new IllegalStateException(NO_TLS, broken);
         }
     }
 }

@@ -1,17 +1,27 @@
 package io.mandate.store.kubernetes;
 
 import io.mandate.store.support.Json;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Runs programs that print JSON. */
 final class Command {
     /** A program that asks a cloud may take some seconds. */
-    private static final long SECONDS_MAX = 30;
+    private static final Duration TIME_MAX = Duration.ofSeconds(30);
+
+    /** A kubeconfig with some thousand clusters. */
+    private static final int OUTPUT_BYTES_MAX = 16 << 20;
+
+    private static final int ERROR_BYTES_MAX = 2_000;
+
+    /** A child of the program, such as a browser, may keep its pipes open. */
+    private static final long PIPE_MILLIS_MAX = 5_000;
 
     private Command() {}
 
@@ -19,31 +29,92 @@ final class Command {
      * Waits for a program, and returns what it has printed.
      *
      * @param environment in addition to that of this process
+     * @param remedy if the program cannot be started
      * @throws IllegalStateException if it does not exist, fails, prints no JSON, or takes longer than 30 s
      */
-    static Json run(List<String> command, Map<String, String> environment) {
+    static Json run(List<String> command, Map<String, String> environment, String remedy) {
+        return run(command, environment, remedy, TIME_MAX);
+    }
+
+    static Json run(List<String> command, Map<String, String> environment, String remedy, Duration limit) {
         String program = command.get(0);
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
         try {
             Process process = builder.start();
-            process.getOutputStream().close();
-            CompletableFuture.delayedExecutor(SECONDS_MAX, TimeUnit.SECONDS).execute(process::destroyForcibly);
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-            int exitCode = process.waitFor();
-            if (exitCode != 0) {
-                throw new IllegalStateException(
-                        program + " has failed with exit code " + exitCode + ": " + errors.strip());
+            try {
+                process.getOutputStream().close();
+                return parse(program, output(program, process, limit));
+            } finally {
+                if (process.isAlive()) {
+                    List<ProcessHandle> children = process.descendants().toList();
+                    process.toHandle().destroyForcibly();
+                    children.forEach(ProcessHandle::destroyForcibly);
+                }
             }
-            return Json.parse(output);
         } catch (IOException missing) {
-            throw new IllegalStateException(program + " cannot be run: put it on the PATH of this process", missing);
+            Throwable cause = missing.getCause() == null ? missing : missing.getCause();
+            throw new IllegalStateException(
+                    program + " cannot be run (" + cause.getMessage() + "): " + remedy, missing);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for " + program, interrupted);
+        }
+    }
+
+    private static String output(String program, Process process, Duration limit) throws InterruptedException {
+        Pipe output = new Pipe(process.getInputStream(), OUTPUT_BYTES_MAX);
+        Pipe errors = new Pipe(process.getErrorStream(), ERROR_BYTES_MAX);
+        if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new IllegalStateException(program + " was ended after " + limit.toMillis()
+                    + " ms: if it waits for a login, run kubectl in a terminal first. " + errors.soFar());
+        }
+        if (process.exitValue() != 0) {
+            throw new IllegalStateException(
+                    program + " has failed with exit code " + process.exitValue() + ": " + errors.all());
+        }
+        return output.all();
+    }
+
+    private static Json parse(String program, String output) {
+        try {
+            return Json.parse(output);
         } catch (IllegalArgumentException noJson) {
-            throw new IllegalStateException(program + " has printed no JSON: " + noJson.getMessage(), noJson);
+            throw new IllegalStateException(
+                    program + " has printed no JSON of at most " + OUTPUT_BYTES_MAX + " bytes: " + noJson.getMessage(),
+                    noJson);
+        }
+    }
+
+    /** Reads on a thread of its own, because a program stops when one of its pipes is full. Keeps the beginning. */
+    private static final class Pipe {
+        private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        private final Thread reader;
+
+        Pipe(InputStream stream, int bytesMax) {
+            reader = new Thread(() -> read(stream, bytesMax), "mandate-kubernetes-command");
+            reader.setDaemon(true);
+            reader.start();
+        }
+
+        private void read(InputStream stream, int bytesMax) {
+            byte[] part = new byte[8_192];
+            try (stream) {
+                for (int count = stream.read(part); count >= 0; count = stream.read(part)) {
+                    kept.write(part, 0, Math.min(count, bytesMax - kept.size()));
+                }
+            } catch (IOException ended) {
+                // What was read is judged.
+            }
+        }
+
+        String soFar() {
+            return kept.toString(StandardCharsets.UTF_8).strip();
+        }
+
+        String all() throws InterruptedException {
+            reader.join(PIPE_MILLIS_MAX);
+            return soFar();
         }
     }
 }

@@ -3,9 +3,10 @@ package io.mandate.store.kubernetes;
 import java.net.http.HttpClient;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,24 +17,30 @@ import org.jspecify.annotations.Nullable;
  * request without an answer replaces the client.
  */
 final class Connections implements AutoCloseable {
-    private final Supplier<HttpClient> open;
+    private final Function<Access, HttpClient> open;
     private final Set<CompletableFuture<?>> streams = new HashSet<>();
     private @Nullable HttpClient present;
+    private @Nullable Access opened;
     private boolean hasAnswered;
     private boolean closed;
 
-    Connections(Supplier<HttpClient> open) {
+    Connections(Function<Access, HttpClient> open) {
         this.open = open;
     }
 
-    synchronized HttpClient present() {
+    /** A connection keeps the certificate that it began with, so another certificate replaces the client too. */
+    synchronized HttpClient present(Access access) {
         if (closed) {
             throw new IllegalStateException("the connections have been closed");
         }
         HttpClient client = present;
-        if (client == null) {
-            client = open.get();
+        if (client == null
+                || opened == null
+                || opened.tls() != access.tls()
+                || !Objects.equals(opened.proxy(), access.proxy())) {
+            client = open.apply(access);
             present = client;
+            opened = access;
             hasAnswered = false;
         }
         return client;

@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.store.support.Json;
@@ -102,7 +103,10 @@ final class KindWatch {
             // The first failure may only be the restart of one server among several.
             if (failure != null && failures == 2) {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-                LOG.warn("watch-failed store=\"{}\" cause=\"{}\"", api.name(), cause.getMessage());
+                LOG.warn(
+                        "watch-failed store=\"{}\" cause=\"{}\"",
+                        LogText.escaped(api.name()),
+                        LogText.escaped(cause.getMessage()));
             }
             pauseMillis = PAUSE_MILLIS_MIN << Math.min(failures, PAUSE_DOUBLINGS_MAX);
         }

@@ -1,74 +1,183 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.store.support.BearerToken;
 import io.mandate.store.support.Json;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Base64;
+import io.mandate.store.support.RenewedCredential.Issued;
+import io.mandate.text.TextFile;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster that kubectl knows. kubectl itself reads its configuration, because the rules are its own: which files
- * there are, how they are merged, and where their certificates are.
+ * One context of a kubeconfig, with the meaning that kubectl gives to each setting. A setting that would change whom
+ * this client trusts, or whom the server takes it for, is followed or refused. Confined to one thread at a time.
  */
 final class Kubeconfig {
-    private static final List<String> VIEW =
-            List.of("config", "view", "--raw", "--minify", "--flatten", "--output=json");
+    /** Works with every setting. */
+    static final String DETOUR = "run kubectl proxy, and use its address";
 
-    /** Settings that would change whom this client trusts, or whom the server takes it for. */
-    private static final List<String> CLUSTER_UNSUPPORTED =
-            List.of("insecure-skip-tls-verify", "tls-server-name", "proxy-url");
+    /** A plugin that does not say when its credential ends is run again after this time. */
+    private static final Duration PLUGIN_KEPT_MAX = Duration.ofMinutes(10);
 
-    private static final List<String> USER_UNSUPPORTED = List.of("tokenFile", "username", "auth-provider", "as");
+    private static final int TOKEN_BYTES_MAX = 1 << 20;
+    private static final int HTTP_PORT = 80;
 
-    private final Json cluster;
-    private final Json user;
-    private final String namespace;
+    private final Json view;
+    private final KubeconfigEntry cluster;
+    private final KubeconfigEntry user;
+    private final @Nullable InetSocketAddress proxy;
+    private final List<Map.Entry<String, String>> impersonation;
+    private final @Nullable Plugin plugin;
 
-    /** @param config with one cluster, one user and one context */
-    Kubeconfig(Json config) {
-        this.cluster = config.get("clusters", "0", "cluster");
-        this.user = config.get("users", "0", "user");
-        this.namespace = config.text("contexts", "0", "context", "namespace");
-        requireNone(cluster, CLUSTER_UNSUPPORTED);
-        requireNone(user, USER_UNSUPPORTED);
+    /**
+     * @param view with one cluster, one user and one context
+     * @throws IllegalStateException if a setting is not supported
+     */
+    Kubeconfig(Kubectl kubectl, Json view) {
+        this.view = view;
+        this.cluster = new KubeconfigEntry(kubectl, view, "cluster");
+        this.user = new KubeconfigEntry(kubectl, view, "user");
+        if (server().isEmpty()) {
+            throw new IllegalStateException("the context '" + context()
+                    + "' of the kubeconfig has no cluster with a server: see 'kubectl config view --minify'");
+        }
+        this.proxy = cluster.has("proxy-url") ? proxy(cluster.settings().text("proxy-url")) : null;
+        this.impersonation = Impersonation.headers(user.settings());
+        if (isSecure()) {
+            requireSupported();
+        }
+        boolean known = user.has("token") || user.has("tokenFile") || user.hasPem("client-certificate");
+        this.plugin = isSecure() && user.has("exec") && !known
+                ? new Plugin(user.settings().get("exec"), cluster.settings(), user::file)
+                : null;
     }
 
-    private static void requireNone(Json object, List<String> names) {
-        for (String name : names) {
-            if (object.get(name) != Json.ABSENT) {
-                throw new IllegalStateException("the kubeconfig has the setting " + name
-                        + ", which is not supported here: run kubectl proxy, and use its address");
+    private void requireSupported() {
+        refuse(cluster, "insecure-skip-tls-verify", "give certificate-authority and tls-server-name in its place");
+        refuse(user, "auth-provider", "use a credential plugin (exec), such as kubelogin for OIDC");
+        for (String setting : List.of("username", "password")) {
+            refuse(user, setting, "use a token, because API servers take no passwords");
+        }
+        if (!serverName().isEmpty()) {
+            try {
+                NamedEngine.indication(serverName());
+            } catch (IllegalArgumentException malformed) {
+                throw new IllegalStateException(
+                        "the kubeconfig's tls-server-name '" + serverName() + "' is not made of letters, digits,"
+                                + " hyphens and dots: choose another name of the server's certificate",
+                        malformed);
             }
         }
     }
 
-    /**
-     * Asks kubectl.
-     *
-     * @param arguments further ones, such as the context
-     */
-    static Kubeconfig read(String kubectl, List<String> arguments) {
-        List<String> command = new ArrayList<>(List.of(kubectl));
-        command.addAll(VIEW);
-        command.addAll(arguments);
-        return new Kubeconfig(Command.run(command, Map.of()));
-    }
-
-    KubernetesOptions options() {
-        Json plugin = user.get("exec");
-        KubernetesOptions options = KubernetesOptions.of(
-                        cluster.text("server"), namespace.isEmpty() ? "default" : namespace)
-                .withToken(plugin == Json.ABSENT ? () -> user.text("token") : new ExecToken(plugin));
-        String authority = decode(cluster, "certificate-authority-data");
-        String certificate = decode(user, "client-certificate-data");
-        if (!certificate.isEmpty()) {
-            return options.withAuthority(authority, certificate, decode(user, "client-key-data"));
+    private static void refuse(KubeconfigEntry entry, String setting, String remedy) {
+        if (entry.has(setting)) {
+            throw new IllegalStateException("the kubeconfig has the setting " + setting
+                    + ", which is not supported here: " + remedy + "; or " + DETOUR);
         }
-        return authority.isEmpty() ? options : options.withAuthority(authority);
     }
 
-    private static String decode(Json object, String name) {
-        return new String(Base64.getDecoder().decode(object.text(name)), StandardCharsets.US_ASCII);
+    /** The address is not quoted, because it may have a password. */
+    private static InetSocketAddress proxy(String address) {
+        String fault;
+        try {
+            URI uri = new URI(address);
+            if (!"http".equalsIgnoreCase(uri.getScheme()) || uri.getHost() == null) {
+                fault = "is not http://host:port, and Java's client cannot use SOCKS, or TLS to a proxy";
+            } else if (uri.getRawUserInfo() != null) {
+                fault = "has a password, which Java's client does not send to a proxy";
+            } else {
+                return InetSocketAddress.createUnresolved(uri.getHost(), uri.getPort() < 0 ? HTTP_PORT : uri.getPort());
+            }
+        } catch (URISyntaxException | IllegalArgumentException malformed) {
+            fault = "is not http://host:port";
+        }
+        throw new IllegalStateException("the kubeconfig's proxy-url " + fault + ": " + DETOUR);
+    }
+
+    String context() {
+        return view.text("contexts", "0", "name");
+    }
+
+    /** Empty if the context has none. */
+    String namespace() {
+        return view.text("contexts", "0", "context", "namespace");
+    }
+
+    String server() {
+        String server = cluster.settings().text("server");
+        int scheme = Math.max(0, server.indexOf("://"));
+        return server.substring(0, scheme).toLowerCase(Locale.ROOT) + server.substring(scheme);
+    }
+
+    private String serverName() {
+        return cluster.settings().text("tls-server-name");
+    }
+
+    private boolean isSecure() {
+        return server().startsWith("https:");
+    }
+
+    boolean runsPlugin() {
+        return plugin != null;
+    }
+
+    /**
+     * Reads the files that the context names, and runs its plugin.
+     *
+     * @throws IllegalArgumentException if a file, a certificate or a key cannot be used
+     * @throws IllegalStateException if the plugin fails
+     */
+    Issued<Access> issue(TlsContexts contexts) {
+        if (!isSecure()) {
+            // kubectl sends no credentials in plain HTTP.
+            return Issued.of(new Access("", impersonation, Certificates.ofJvm(), proxy));
+        }
+        String authority = authority();
+        UserSecrets secrets = plugin == null ? written() : plugin.run(authority);
+        Access access = new Access(
+                BearerToken.checked(secrets.token()),
+                impersonation,
+                contexts.of(authority, secrets.certificate(), secrets.key(), serverName()),
+                proxy);
+        return plugin == null ? Issued.of(access) : new Issued<>(access, secrets.end(), PLUGIN_KEPT_MAX);
+    }
+
+    /** Empty if the JVM's authorities are to be trusted. */
+    String authority() {
+        return cluster.pem("certificate-authority");
+    }
+
+    private UserSecrets written() {
+        String certificate = user.pem("client-certificate");
+        return new UserSecrets(token(), certificate, certificate.isEmpty() ? "" : user.pem("client-key"), Instant.MAX);
+    }
+
+    /** The file goes before the token, which stands in for it while it cannot be read. */
+    private String token() {
+        String written = user.settings().text("token");
+        if (!user.has("tokenFile")) {
+            return written;
+        }
+        try {
+            Path file = user.file(user.settings().text("tokenFile"));
+            String token = TextFile.read(file, TOKEN_BYTES_MAX).text();
+            if (token.isBlank()) {
+                throw new IllegalArgumentException(file + " is empty");
+            }
+            return token;
+        } catch (IllegalArgumentException unusable) {
+            if (written.isEmpty()) {
+                throw new IllegalArgumentException("the tokenFile " + unusable.getMessage(), unusable);
+            }
+            return written;
+        }
     }
 }

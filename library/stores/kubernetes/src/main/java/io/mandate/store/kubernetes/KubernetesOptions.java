@@ -3,7 +3,6 @@ package io.mandate.store.kubernetes;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -18,7 +17,8 @@ import javax.net.ssl.SSLContext;
  * @param token gives the bearer token; empty for none. Called every minute, and when the server has refused the last
  *     one. It may block, on a thread of the store
  * @param tls whom to trust, and the client's certificate if it has one
- * @param timeout after which a request fails; 100 ms to 60 s
+ * @param timeout after which a request fails; 100 ms to 60 s. If the server asks to wait (429), up to 3 s are added,
+ *     but not for a lease
  */
 public record KubernetesOptions(
         URI server, String namespace, String prefix, Supplier<String> token, SSLContext tls, Duration timeout) {
@@ -50,8 +50,9 @@ public record KubernetesOptions(
     }
 
     private static IllegalArgumentException noAddress(String server) {
-        return new IllegalArgumentException(
-                "'" + server + "' is not the address of an API server: give one such as https://10.0.0.1:6443");
+        return new IllegalArgumentException("'" + server
+                + "' is not the address of an API server: give one such as https://10.0.0.1:6443, with a scheme,"
+                + " no query, and no underscore in the host");
     }
 
     private static void requireLabel(String what, String value) {
@@ -63,7 +64,8 @@ public record KubernetesOptions(
 
     /**
      * What a pod knows of its cluster: the address, its service account's token, and its own namespace. Reads files
-     * that are in every pod, unless {@code automountServiceAccountToken} is false.
+     * that are in every pod, unless {@code automountServiceAccountToken} is false. The token and the authority are read
+     * again while a store runs.
      *
      * @throws IllegalStateException if this process does not run in a pod, or has no service account
      */
@@ -73,17 +75,21 @@ public record KubernetesOptions(
 
     /**
      * The cluster, the user and the namespace that {@code kubectl} uses at present: for a program on a developer's
-     * machine. Waits for {@code kubectl}, which must be on the {@code PATH}.
+     * machine. Waits for {@code kubectl}, which must be on the {@code PATH}, and for a credential plugin, 30 s for each
+     * at most. Credentials are read again while a store runs.
+     *
+     * <p>{@link #withToken} replaces only the token, and {@link #withTls} and {@link #withAuthority} only the
+     * certificates and {@code tls-server-name}. The proxy and the impersonation hold until both are replaced.
      *
      * @throws IllegalStateException if {@code kubectl} fails, or has settings that are not supported here
      */
     public static KubernetesOptions kubeconfig() {
-        return Kubeconfig.read("kubectl", List.of()).options();
+        return kubeconfig("");
     }
 
     /** As {@link #kubeconfig()}, with another context than the present one. */
     public static KubernetesOptions kubeconfig(String context) {
-        return Kubeconfig.read("kubectl", List.of("--context=" + context)).options();
+        return KubeconfigSource.options(Kubectl.CURRENT, context, Pod.CURRENT);
     }
 
     /**

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Opens the API server of a cluster by {@code kubernetes:namespace}, or {@code kubernetes:} for the present namespace.
- * In a pod, that is the pod's cluster; elsewhere, the one that {@code kubectl} uses.
+ * In a pod without {@code KUBECONFIG}, that is the pod's cluster; otherwise, the one that {@code kubectl} uses.
  */
 public final class KubernetesStoreProvider implements StoreProvider {
     @Override
@@ -23,14 +23,14 @@ public final class KubernetesStoreProvider implements StoreProvider {
 
     @Override
     public LeaseStore open(String address, Duration timeout) {
-        KubernetesOptions options = present().withTimeout(timeout);
+        KubernetesOptions options = present(Kubectl.CURRENT, Pod.CURRENT).withTimeout(timeout);
         String namespace = address.substring(address.indexOf(':') + 1);
         return KubernetesStore.connect(namespace.isEmpty() ? options : options.withNamespace(namespace));
     }
 
-    private static KubernetesOptions present() {
+    static KubernetesOptions present(Kubectl kubectl, Pod pod) {
         try {
-            return Pod.CURRENT.exists() ? KubernetesOptions.inCluster() : KubernetesOptions.kubeconfig();
+            return pod.exists() && !kubectl.isDirected() ? pod.options() : KubeconfigSource.options(kubectl, "", pod);
         } catch (IllegalStateException unknown) {
             throw new StoreException("no Kubernetes cluster is known here: " + unknown.getMessage(), unknown);
         }

@@ -1,9 +1,12 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.store.support.BearerToken;
+import io.mandate.store.support.RenewedCredential.Issued;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What Kubernetes tells each container about its cluster.
@@ -16,7 +19,7 @@ record Pod(Map<String, String> environment, Path account) {
     static final Pod CURRENT = new Pod(System.getenv(), Path.of("/var/run/secrets/kubernetes.io/serviceaccount"));
 
     boolean exists() {
-        return environment.containsKey(HOST);
+        return !environment.getOrDefault(HOST, "").isEmpty();
     }
 
     /** @throws IllegalStateException if something is missing */
@@ -27,19 +30,36 @@ record Pod(Map<String, String> environment, Path account) {
             throw new IllegalStateException("this process does not run in a pod: KUBERNETES_SERVICE_HOST and"
                     + " KUBERNETES_SERVICE_PORT are not set; use KubernetesOptions.kubeconfig(), or of(…)");
         }
-        Path token = account.resolve("token");
-        read(token);
-        return KubernetesOptions.of(
-                        "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port,
-                        read(account.resolve("namespace")))
-                .withAuthority(read(account.resolve("ca.crt")))
-                .withToken(() -> read(token));
+        TlsContexts contexts = new TlsContexts();
+        access(contexts); // A pod without its files is told so at once.
+        KubernetesOptions plain = KubernetesOptions.of(
+                "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port,
+                read(account.resolve("namespace")));
+        return Login.into(plain, () -> Issued.of(access(contexts)), false);
+    }
+
+    /** The namespace that kubectl takes for a context without one; empty outside a pod with a service account. */
+    Optional<String> namespace() {
+        if (!exists() || !Files.isRegularFile(account.resolve("token"))) {
+            return Optional.empty();
+        }
+        String named = environment.getOrDefault("POD_NAMESPACE", "");
+        return Optional.of(named.isEmpty() ? read(account.resolve("namespace")) : named);
+    }
+
+    private Access access(TlsContexts contexts) {
+        String token = BearerToken.checked(read(account.resolve("token")));
+        return new Access(token, contexts.of(read(account.resolve("ca.crt")), "", "", ""));
     }
 
     /** The kubelet replaces these files when a token or the authority changes. */
     private static String read(Path file) {
         try {
-            return Files.readString(file).strip();
+            String text = Files.readString(file).strip();
+            if (text.isEmpty()) {
+                throw new IllegalStateException(file + " of this pod's service account is empty: start the pod again");
+            }
+            return text;
         } catch (IOException missing) {
             throw new IllegalStateException(
                     "this pod has no service account, because " + file + " cannot be read: see that its"

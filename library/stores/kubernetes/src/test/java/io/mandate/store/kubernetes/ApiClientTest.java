@@ -116,6 +116,34 @@ class ApiClientTest {
     }
 
     @Test
+    void aPauseThatIsAsLongAsTheTimeoutIsAddedToIt() {
+        server.become((request, exchange) -> {
+            exchange.getResponseHeaders().set("Retry-After", "3");
+            reply(exchange, server.requests.size() == 1 ? 429 : 200, "");
+        });
+        try (ApiClient client = client(Duration.ofSeconds(3), () -> "")) {
+            assertThat(client.send(false, "PUT", "/", "{}").join().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aSlowSourceOfTokensIsNotBlamedOnTheServer() {
+        CountDownLatch end = new CountDownLatch(1);
+        try (ApiClient client = client(SHORT, () -> {
+            await(end);
+            return "late";
+        })) {
+            eventually(
+                    "the source is named",
+                    () -> client.send(false, "GET", "/", "")
+                            .handle((answer, failure) -> String.valueOf(failure).contains("source of the credentials"))
+                            .join());
+        } finally {
+            end.countDown();
+        }
+    }
+
+    @Test
     void aServerThatAsksToWaitForLongerThanTheTimeoutHasAnswered() {
         server.become((request, exchange) -> {
             exchange.getResponseHeaders().set("Retry-After", "61");

@@ -16,7 +16,14 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIMatcher;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.StandardConstants;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CertificatesTest {
+    private final List<SNIServerName> askedFor = new CopyOnWriteArrayList<>();
     private HttpsServer server;
 
     /** Takes only clients with a certificate of the authority. */
@@ -37,6 +45,12 @@ class CertificatesTest {
                     public void configure(HttpsParameters parameters) {
                         SSLParameters required = getSSLContext().getDefaultSSLParameters();
                         required.setNeedClientAuth(true);
+                        required.setSNIMatchers(List.of(new SNIMatcher(StandardConstants.SNI_HOST_NAME) {
+                            @Override
+                            public boolean matches(SNIServerName name) {
+                                return askedFor.add(name);
+                            }
+                        }));
                         parameters.setSSLParameters(required);
                     }
                 });
@@ -80,6 +94,21 @@ class CertificatesTest {
         assertThatThrownBy(() -> status(options()))
                 .hasCauseInstanceOf(StoreException.class)
                 .hasMessageContaining("certificate of the authority");
+    }
+
+    /** The server's certificate is for 127.0.0.1 only. */
+    @Test
+    void anExpectedNameIsAskedForAndVerifiedInThePlaceOfTheHost() {
+        KubernetesOptions byName = KubernetesOptions.of(
+                        "https://localhost:" + server.getAddress().getPort(), "default")
+                .withTimeout(Duration.ofSeconds(60));
+        SSLContext tls = Certificates.trusting(TestFiles.AUTHORITY, TestFiles.CLIENT, TestFiles.CLIENT_KEY);
+
+        assertThat(status(byName.withTls(ClusterTls.expecting("127.0.0.1", tls))))
+                .isEqualTo(200);
+        assertThatThrownBy(() -> status(byName.withTls(ClusterTls.expecting("api.example", tls))))
+                .hasMessageContaining("api.example");
+        assertThat(askedFor).containsOnly(new SNIHostName("api.example"));
     }
 
     @ParameterizedTest

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.TestInstance;
 
-/** Both conformance suites on one API server. */
+/** Both conformance suites on one API server, as a service account with the guide's role. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ConformanceOnKubernetes {
     @AutoClose
@@ -36,7 +36,7 @@ abstract class ConformanceOnKubernetes {
 
         @Override
         protected CasStore connect() throws IOException {
-            return new LeaseObjects(Users.options(cluster, "admin"));
+            return new LeaseObjects(Users.options(cluster, cluster.serviceAccount()));
         }
 
         @Override
@@ -46,13 +46,13 @@ abstract class ConformanceOnKubernetes {
 
         @Override
         protected CasStore connect(InetSocketAddress address) throws IOException {
-            return new LeaseObjects(Users.options(cluster, "admin", address.getPort()));
+            return new LeaseObjects(Users.options(cluster, cluster.serviceAccount(), address.getPort()));
         }
 
         @Override
         protected CasStore connect(InetSocketAddress address, Duration timeout) throws IOException {
-            return new LeaseObjects(
-                    Users.options(cluster, "admin", address.getPort()).withTimeout(timeout));
+            return new LeaseObjects(Users.options(cluster, cluster.serviceAccount(), address.getPort())
+                    .withTimeout(timeout));
         }
     }
 
@@ -65,7 +65,7 @@ abstract class ConformanceOnKubernetes {
 
         @Override
         protected LeaseStore connect() throws IOException {
-            return KubernetesStore.connect(Users.options(cluster, "admin"));
+            return KubernetesStore.connect(Users.options(cluster, cluster.serviceAccount()));
         }
     }
 }

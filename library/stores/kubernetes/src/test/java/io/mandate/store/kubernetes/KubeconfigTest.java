@@ -1,122 +1,187 @@
 package io.mandate.store.kubernetes;
 
+import static io.mandate.store.kubernetes.Kubeconfigs.PLUGIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.store.StoreException;
 import io.mandate.store.support.Json;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code kubectl config view --output=json} prints, and credential plugins. */
+/** Kubeconfigs that kubectl reads, and credential plugins. No request is sent. */
+@Tag("servers")
 class KubeconfigTest {
-    private static final String CLUSTER = "\"server\":\"https://127.0.0.1:6443\",\"certificate-authority-data\":\""
-            + base64(TestFiles.AUTHORITY) + "\"";
+    private static final String SERVER = "server: 'https://127.0.0.1:6443'";
 
-    @TempDir
-    private Path directory;
+    private final Kubeconfigs files;
 
-    private static String base64(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+    KubeconfigTest(@TempDir Path directory) {
+        this.files = new Kubeconfigs(directory);
     }
 
-    private static KubernetesOptions options(String cluster, String user, String context) {
-        return new Kubeconfig(Json.parse("{\"clusters\":[{\"name\":\"c\",\"cluster\":{" + cluster
-                        + "}}],\"users\":[{\"name\":\"u\",\"user\":{" + user
-                        + "}}],\"contexts\":[{\"name\":\"x\",\"context\":{" + context + "}}]}"))
-                .options();
+    private Pod pod() throws IOException {
+        files.file("pod/namespace", "of-the-pod");
+        files.file("pod/token", "of-the-pod");
+        files.file("pod/ca.crt", TestFiles.AUTHORITY);
+        return new Pod(
+                Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", "443"),
+                files.directory().resolve("pod"));
     }
 
     @Test
-    void theContextNamesClusterUserAndNamespace() {
-        KubernetesOptions options = options(CLUSTER, "\"token\":\"secret\"", "\"namespace\":\"apps\"");
+    void inAPodTheVariableGoesBeforeTheServiceAccount() throws IOException {
+        files.write(SERVER, "token: secret");
+
+        KubernetesOptions options = KubernetesStoreProvider.present(files.kubectl(), pod());
 
         assertThat(options.server()).isEqualTo(URI.create("https://127.0.0.1:6443"));
-        assertThat(options.namespace()).isEqualTo("apps");
+        assertThat(options.namespace()).isEqualTo("default");
         assertThat(options.token().get()).isEqualTo("secret");
+        assertThat(KubernetesStoreProvider.present(files.kubectl(""), pod())
+                        .token()
+                        .get())
+                .isEqualTo("of-the-pod");
     }
 
     @Test
-    void clientCertificatesAreTakenAndTheNamespaceIsDefaultIfThereIsNone() {
-        String user = "\"client-certificate-data\":\"" + base64(TestFiles.CLIENT) + "\",\"client-key-data\":\""
-                + base64(TestFiles.CLIENT_KEY) + "\"";
+    void aVariableThatNamesNoFileDoesNotLeadToThePodsCluster() {
+        assertThatThrownBy(() -> KubernetesStoreProvider.present(files.kubectl(), pod()))
+                .isInstanceOf(StoreException.class)
+                .hasMessageContainingAll("KUBECONFIG", files.directory().toString(), "no such file", "unset it");
+    }
 
-        assertThat(options(CLUSTER, user, "").namespace()).isEqualTo("default");
-        assertThatThrownBy(() -> options(CLUSTER, user.replace("client-key", "other"), ""))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("BEGIN PRIVATE KEY");
+    @Test
+    void aContextWithoutANamespaceHasThePodsOrElseTheDefault() throws IOException {
+        files.file(".kube/token", "secret");
+        files.file(".kube/config", """
+                current-context: a
+                clusters: [{name: a, cluster: {%s}}]
+                users: [{name: a, user: {tokenFile: token}}]
+                contexts: [{name: a, context: {cluster: a, user: a}}]
+                """.formatted(SERVER));
+
+        assertThat(files.options(files.kubectl("")).namespace()).isEqualTo("default");
+        assertThat(KubeconfigSource.options(files.kubectl(""), "a", pod()).namespace())
+                .isEqualTo("of-the-pod");
+    }
+
+    @Test
+    void aClientCertificateNeedsNoAuthority() throws IOException {
+        files.file("client.crt", TestFiles.CLIENT);
+        files.file("client.key", TestFiles.CLIENT_KEY);
+        files.write(SERVER, "client-certificate: client.crt, client-key: client.key");
+
+        assertThat(files.options().tls().createSSLEngine()).isNotNull();
+    }
+
+    @Test
+    void noCredentialIsFetchedForPlainHttp() throws IOException {
+        files.plugin("{\"token\": \"secret\"}");
+        files.write("server: 'http://127.0.0.1:8001'", PLUGIN + "}");
+
+        assertThat(files.options().token().get()).isEmpty();
+        assertThat(files.directory().resolve("plugin.asked")).doesNotExist();
     }
 
     @ParameterizedTest
-    @CsvSource({"insecure-skip-tls-verify,''", "tls-server-name,''", "'',auth-provider", "'',as"})
-    void settingsThatAreNotSupportedAreRefusedAndNotIgnored(String ofCluster, String ofUser) {
-        String cluster = CLUSTER + (ofCluster.isEmpty() ? "" : ",\"" + ofCluster + "\":true");
-        String user = ofUser.isEmpty() ? "" : "\"" + ofUser + "\":{}";
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            insecure-skip-tls-verify: true           | token: a                   | insecure-skip-tls-verify
+            proxy-url: 'socks5://127.0.0.1:1080'     | token: a                   | cannot use SOCKS
+            proxy-url: 'http://a:secret@127.0.0.1:1' | token: a                   | proxy-url has a password
+            tls-server-name: a_b                     | token: a                   | tls-server-name 'a_b'
+            certificate-authority: none.crt          | token: a                   | none.crt cannot be read
+            disable-compression: true                | auth-provider: {name: oidc} | auth-provider
+            disable-compression: true                | username: a, password: secret | username
+            disable-compression: true                | as-groups: [a]             | without the setting as
+            disable-compression: true                | as: jürgen                 | ASCII
+            disable-compression: true                | tokenFile: none            | the tokenFile
+            disable-compression: true                | client-certificate: config | client's certificate
+            disable-compression: true                | token: 123                 | cannot unmarshal number
+            """)
+    void whatCannotBeFollowedIsRefusedWithItsCause(String cluster, String user, String cause) throws IOException {
+        files.write(SERVER + ", " + cluster, user);
 
-        assertThatThrownBy(() -> options(cluster, user, ""))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining(ofCluster + ofUser)
-                .hasMessageContaining("kubectl proxy");
-    }
-
-    private Supplier<String> plugin(String script) throws IOException {
-        Path file = Files.writeString(directory.resolve("plugin"), script);
-        String exec = "\"exec\":{\"apiVersion\":\"client.authentication.k8s.io/v1\",\"command\":\"sh\",\"args\":[\""
-                + file + "\",\"get-token\",\"billing\"],\"env\":[{\"name\":\"PROFILE\",\"value\":\"test\"}]}";
-        return options(CLUSTER, exec, "").token();
-    }
-
-    /** Prints another token each time. */
-    private static String tokenUntil(Instant expires) {
-        return "echo run >>\"$0.runs\"\nprintf '{\"status\":{\"token\":\"%s\",\"expirationTimestamp\":\"" + expires
-                + "\"}}' \"$1 $2 $PROFILE $(wc -l <\"$0.runs\" | tr -d ' ')\"\n";
-    }
-
-    @Test
-    void aPluginGetsItsArgumentsAndEnvironmentAndIsAskedAgainBeforeItsTokenExpires() throws IOException {
-        Supplier<String> token = plugin(tokenUntil(Instant.now().plusSeconds(60)));
-
-        assertThat(token.get()).isEqualTo("get-token billing test 1");
-        assertThat(token.get()).isEqualTo("get-token billing test 2");
+        assertThatIllegalStateException()
+                .isThrownBy(files::options)
+                .withMessageContaining(cause)
+                .withMessageNotContaining("secret");
     }
 
     @Test
-    void aPluginIsNotAskedAgainWhileItsTokenLasts() throws IOException {
-        Supplier<String> token = plugin(tokenUntil(Instant.now().plusSeconds(3_600)));
+    void aPluginGetsItsArgumentsAndEnvironmentAndIsNotAskedAgainWhileItsTokenLasts() throws IOException {
+        files.script("plugin", "echo >>\"$0.runs\"; printf '{\"status\":{\"token\":\"%s\"}}' \"$1-$PROFILE\"");
+        files.write(SERVER, PLUGIN + ", args: [billing], env: [{name: PROFILE, value: test}]}");
 
-        assertThat(List.of(token.get(), token.get())).containsOnly("get-token billing test 1");
+        KubernetesOptions options = files.options();
+
+        assertThat(List.of(options.token().get(), options.token().get())).containsOnly("billing-test");
+        assertThat(files.directory().resolve("plugin.runs")).hasContent("\n");
+    }
+
+    private Plugin plugin() {
+        return new Plugin(
+                Json.parse("{\"command\": \"./plugin\", \"installHint\": \"see the wiki\"}"),
+                Json.ABSENT,
+                files.directory()::resolve);
+    }
+
+    @Test
+    void aCredentialEndsWhenItsPluginSays() throws IOException {
+        files.plugin("{\"token\": \"a\", \"expirationTimestamp\": \"2030-01-01T02:00:00+02:00\"}");
+
+        assertThat(plugin().run("").end()).isEqualTo(Instant.parse("2030-01-01T00:00:00Z"));
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "echo 'no session: log in' >&2; exit 3, exit code 3: no session: log in",
-        "echo hello, no JSON",
-        "echo '{}', no token"
-    })
+    @CsvSource(delimiter = '|', textBlock = """
+            echo no session: log in >&2; exit 3                              | exit code 3: no session: log in
+            head -c 200000 /dev/zero >&2; echo hello                         | no JSON
+            echo {}                                                          | no token and no certificate
+            echo '{"status": {"clientKeyData": "a"}}'                        | both are needed
+            echo '{"status": {"token": "a", "expirationTimestamp": "soon"}}' | expirationTimestamp 'soon'
+            """)
     void aPluginThatFailsIsQuoted(String script, String message) throws IOException {
-        Supplier<String> token = plugin(script);
+        files.script("plugin", script);
 
-        assertThatThrownBy(token::get)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageStartingWith("sh ")
-                .hasMessageContaining(message);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> plugin().run(""))
+                .withMessageContainingAll("plugin", message);
     }
 
     @Test
-    void withoutKubectlThereIsAClearMessage() {
-        assertThatThrownBy(() -> Kubeconfig.read(directory.resolve("kubectl").toString(), List.of()))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("kubectl")
-                .hasMessageContaining("PATH");
+    void aMissingPluginIsNamedWithItsHint() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> plugin().run(""))
+                .withMessageContainingAll("plugin cannot be run", "see the wiki");
+    }
+
+    @Test
+    void aProgramThatHangsIsEndedAndTheLimitIsNamed() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> Command.run(List.of("sleep", "60"), Map.of(), "", Duration.ofMillis(100)))
+                .withMessageContaining("sleep was ended after 100 ms");
+    }
+
+    @Test
+    void withoutKubectlThereIsAClearMessage() throws IOException {
+        Path config = files.write(SERVER, "");
+        Kubectl missing =
+                new Kubectl(files.directory().resolve("kubectl").toString(), Map.of("KUBECONFIG", config.toString()));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> files.options(missing))
+                .withMessageContainingAll("kubectl cannot be run", "PATH");
     }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,7 +42,14 @@ class KubernetesStoreTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = KubeApiServer.onEtcd();
+        cluster = KubeApiServer.onEtcd(TestFiles.AUTHORITY);
+    }
+
+    @Nested
+    class LikeKubectl extends SameUserAsKubectl {
+        LikeKubectl(@TempDir Path directory) {
+            super(cluster, directory);
+        }
     }
 
     private static <A> A soon(CompletableFuture<A> answer) throws Exception {

@@ -1,9 +1,12 @@
 package io.mandate.store.kubernetes;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -15,12 +18,31 @@ final class Relay implements AutoCloseable {
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ServerSocket entrance = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final int target;
+    private final boolean tunnels;
     private volatile Object generation = new Object();
 
     /** @param target the port of the server */
     Relay(int target) throws IOException {
+        this(target, false);
+    }
+
+    private Relay(int target, boolean tunnels) throws IOException {
         this.target = target;
+        this.tunnels = tunnels;
         threads.execute(this::accept);
+    }
+
+    /** A proxy for HTTP that answers each CONNECT with a tunnel to one port, whichever was asked for. */
+    static Relay tunnel(int target) throws IOException {
+        return new Relay(target, true);
+    }
+
+    private static void grantTunnel(Socket client) throws IOException {
+        BufferedReader head =
+                new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.US_ASCII));
+        if (head.lines().anyMatch(String::isEmpty)) {
+            client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        }
     }
 
     int port() {
@@ -38,6 +60,9 @@ final class Relay implements AutoCloseable {
                 Socket client = entrance.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
                 sockets.addAll(List.of(client, server));
+                if (tunnels) {
+                    grantTunnel(client);
+                }
                 Object present = generation;
                 threads.execute(() -> pass(client, server, present));
                 threads.execute(() -> pass(server, client, present));

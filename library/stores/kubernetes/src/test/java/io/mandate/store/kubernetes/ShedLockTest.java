@@ -22,6 +22,7 @@ class ShedLockTest extends ShedLockConformance {
 
     @Override
     protected LeaseStore connect() throws IOException {
-        return KubernetesStore.connect(Users.options(Objects.requireNonNull(cluster), "admin"));
+        KubeApiServer started = Objects.requireNonNull(cluster);
+        return KubernetesStore.connect(Users.options(started, started.serviceAccount()));
     }
 }

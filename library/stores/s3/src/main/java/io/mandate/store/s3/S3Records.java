@@ -7,6 +7,7 @@ import io.mandate.election.store.records.CasStore;
 import io.mandate.store.aws.AwsClient;
 import io.mandate.store.aws.AwsFailures;
 import io.mandate.store.aws.AwsRequests;
+import io.mandate.store.aws.Repeats;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
@@ -80,7 +80,7 @@ final class S3Records implements CasStore {
                 .key(key(name))
                 .overrideConfiguration(requests.limits())
                 .build();
-        return requests.ask(
+        return requests.read(
                 CasStore.isLease(name),
                 "read an object",
                 client -> client.getObject(request, AsyncResponseTransformer.toBytes())
@@ -111,14 +111,14 @@ final class S3Records implements CasStore {
                 .bucket(options.bucket())
                 .key(key(name))
                 .contentType("text/plain; charset=utf-8")
-                .overrideConfiguration(requests.sentOnce());
+                .overrideConfiguration(requests.limits());
         if (expectedVersion.isEmpty()) {
             request.ifNoneMatch("*");
         } else {
             request.ifMatch(expectedVersion);
         }
         AsyncRequestBody body = AsyncRequestBody.fromString(UUID.randomUUID() + "\n" + content);
-        return requests.ask(
+        return requests.write(
                 CasStore.isLease(name),
                 "write an object",
                 client -> client.putObject(request.build(), body).handle((written, failure) -> {
@@ -132,11 +132,8 @@ final class S3Records implements CasStore {
                 }));
     }
 
-    /** Of an error that S3 has answered; empty if there is no answer. */
     private static String code(Throwable failure) {
-        return Causes.unwrap(failure) instanceof AwsServiceException refused && refused.awsErrorDetails() != null
-                ? String.valueOf(refused.awsErrorDetails().errorCode())
-                : "";
+        return Repeats.code(Causes.unwrap(failure));
     }
 
     @Override

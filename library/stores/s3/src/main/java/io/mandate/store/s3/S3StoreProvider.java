@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Opens buckets by addresses such as {@code s3:my-elections}. A prefix for the keys of the objects may follow after a
- * slash, and then {@code ?region=…} and {@code &endpoint=…}; otherwise the AWS SDK finds them. It always finds the
- * credentials.
+ * Opens buckets by addresses such as {@code s3://my-elections} or {@code s3:my-elections}. A prefix for the keys of the
+ * objects may follow after a slash, and then {@code ?region=…} and {@code &endpoint=…}; otherwise the AWS SDK finds
+ * them. It always finds the credentials.
  */
 public final class S3StoreProvider implements StoreProvider {
     @Override
@@ -28,8 +28,10 @@ public final class S3StoreProvider implements StoreProvider {
     }
 
     static S3Options options(String address) {
-        String[] parts =
-                address.replaceFirst("\\?.*", "").replaceFirst("^[^:]*:", "").split("/", 2);
+        // The AWS command line writes a slash at the end of a bucket or prefix.
+        String[] parts = address.replaceFirst("/?(\\?.*|$)", "")
+                .replaceFirst("^[^:]*:(//)?", "")
+                .split("/", 2);
         S3Options options = S3Options.of(parts[0]);
         return parts.length == 1 ? options : options.withPrefix(parts[1]);
     }

@@ -22,15 +22,23 @@ class AddressTest {
         }
     }
 
+    @Test
+    void anAddressMayBeWrittenAsForTheAwsCommandLine() {
+        assertThat(S3StoreProvider.options("s3://elections")).isEqualTo(S3Options.of("elections"));
+        assertThat(S3StoreProvider.options("s3://elections/")).isEqualTo(S3Options.of("elections"));
+        assertThat(S3StoreProvider.options("s3://elections/team/a/?endpoint=http://127.0.0.1:9000/"))
+                .isEqualTo(S3Options.of("elections").withPrefix("team/a"));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             quoteCharacter = '"',
             value = {
                 "s3: | '' is no name of a bucket: choose 3 to 63",
-                "s3://elections | '' is no name of a bucket",
+                "s3:// | '' is no name of a bucket",
                 "s3:My_Elections | 'My_Elections' is no name of a bucket",
-                "s3:elections/ | '' is no prefix for the keys of a bucket",
+                "s3:elections//a | '/a' is no prefix for the keys of a bucket",
                 "s3:elections?zone=a | has a wrong parameter 'zone': write region=eu-central-1"
             })
     void wrongAddressesAreRefusedWithTheRightForm(String address, String message) {

@@ -1,5 +1,8 @@
 package io.mandate.store.s3;
 
+import static io.mandate.store.s3.Clients.OPTIONS;
+import static io.mandate.store.s3.SharedMinio.SERVER;
+
 import io.mandate.election.store.records.CasStore;
 import io.mandate.store.aws.AwsClient;
 import io.mandate.testkit.CasStoreConformance;
@@ -11,18 +14,13 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 @Tag("servers")
 class RecordsConformanceTest extends CasStoreConformance {
-    private static final S3Options OPTIONS = S3Options.of(S3Server.BUCKET).withTimeout(Duration.ofSeconds(30));
-
-    @AutoClose
-    private static final S3Server SERVER = new S3Server();
-
     /** One client for most connections, as an application has it. */
     @AutoClose
-    private static final AwsClient<S3AsyncClient> CLIENT = S3Store.client(S3Server.location(SERVER.address()));
+    private static final AwsClient<S3AsyncClient> CLIENT = Clients.own(SERVER.address(), OPTIONS.timeout());
 
     @Override
-    public String product() {
-        return "S3 (a server of these tests)";
+    public String product() throws Exception {
+        return SERVER.product();
     }
 
     @Override
@@ -37,11 +35,11 @@ class RecordsConformanceTest extends CasStoreConformance {
 
     @Override
     protected CasStore connect(InetSocketAddress address) {
-        return new S3Records(S3Store.client(S3Server.location(address)), OPTIONS);
+        return Clients.records(address, OPTIONS);
     }
 
     @Override
     protected CasStore connect(InetSocketAddress address, Duration timeout) {
-        return new S3Records(S3Store.client(S3Server.location(address)), OPTIONS.withTimeout(timeout));
+        return Clients.records(address, OPTIONS.withTimeout(timeout));
     }
 }

@@ -2,7 +2,6 @@ package io.mandate.store.s3;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.mandate.store.aws.AwsLocation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -12,16 +11,18 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers as AWS describes S3's conditional writes ("Prevent object overwrites with conditional writes"): no server
- * with S3's interface that we can run keeps the conditions. It has one bucket, "elections".
+ * Answers as AWS describes S3's conditional writes ("Prevent object overwrites with conditional writes"), and with
+ * errors that MinIO cannot be made to give. It has one bucket, "elections".
  */
 final class S3Server implements AutoCloseable {
     static final String BUCKET = "elections";
@@ -32,6 +33,8 @@ final class S3Server implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, byte[]> objects = new HashMap<>();
     private final Queue<Answer> errors = new ArrayDeque<>();
+    private final Set<String> expired = new HashSet<>();
+    private final Map<String, Integer> writes = new HashMap<>();
 
     S3Server() {
         try {
@@ -53,6 +56,16 @@ final class S3Server implements AutoCloseable {
     /** Writes an object as another application does. */
     synchronized void put(String key, String content) {
         objects.put("/" + BUCKET + "/" + key, content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** From now on refuses the keys with this id. */
+    synchronized void expire(String keyId) {
+        expired.add(keyId);
+    }
+
+    /** How many writes have taken effect that were signed with the keys of this id. */
+    synchronized int writesBy(String keyId) {
+        return writes.getOrDefault(keyId, 0);
     }
 
     private void handle(HttpExchange exchange) throws IOException {
@@ -79,6 +92,10 @@ final class S3Server implements AutoCloseable {
     private Answer answer(HttpExchange exchange, String path, byte[] body) {
         byte[] present = objects.get(path);
         String expected = exchange.getRequestHeaders().getFirst("If-Match");
+        String keyId = exchange.getRequestHeaders().getFirst("Authorization").replaceAll(".*Credential=|/.*", "");
+        if (expired.contains(keyId)) {
+            return new Answer(400, "ExpiredToken");
+        }
         if (!path.startsWith("/" + BUCKET + "/")) {
             return new Answer(404, "NoSuchBucket");
         }
@@ -92,6 +109,7 @@ final class S3Server implements AutoCloseable {
             return new Answer(412, "PreconditionFailed");
         }
         objects.put(path, body);
+        writes.merge(keyId, 1, Integer::sum);
         return new Answer(200, "");
     }
 
@@ -122,12 +140,8 @@ final class S3Server implements AutoCloseable {
         return server.getAddress();
     }
 
-    static AwsLocation location(InetSocketAddress address) {
-        return new AwsLocation("eu-central-1", "http://127.0.0.1:" + address.getPort());
-    }
-
     S3Records connect(S3Options options) {
-        return new S3Records(S3Store.client(location(address())), options);
+        return Clients.records(address(), options);
     }
 
     @Override

@@ -113,8 +113,7 @@ class S3StoreTest {
 
     @Test
     void anElectionIsHeldOnABucket() throws Exception {
-        String address = "s3:elections/team/a?region=eu-central-1&endpoint="
-                + S3Server.location(server.address()).endpoint();
+        String address = "s3:elections/team/a?region=eu-central-1&endpoint=" + Clients.url(server.address());
         try (LeaseStore store =
                         Stores.open(address, Duration.ofSeconds(30), getClass().getClassLoader());
                 Election election = Election.on(store)

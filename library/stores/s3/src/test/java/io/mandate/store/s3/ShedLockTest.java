@@ -1,21 +1,16 @@
 package io.mandate.store.s3;
 
+import static io.mandate.store.s3.SharedMinio.SERVER;
+
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.EmulatedLeases;
 import io.mandate.shedlock.conformance.ShedLockConformance;
-import java.time.Duration;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
 @Tag("long")
 class ShedLockTest extends ShedLockConformance {
-    @AutoClose
-    private static final S3Server SERVER = new S3Server();
-
     @Override
     protected LeaseStore connect() {
-        return new EmulatedLeases(new S3Records(
-                S3Store.client(S3Server.location(SERVER.address())),
-                S3Options.of(S3Server.BUCKET).withTimeout(Duration.ofSeconds(30))));
+        return new EmulatedLeases(Clients.records(SERVER.address(), Clients.OPTIONS.withPrefix("locks")));
     }
 }

@@ -40,7 +40,7 @@ class UnsafeServersTest {
     /** The messages of the checks that have failed. */
     private static List<String> failures(UnsafeServer server, String... checks) throws Exception {
         try (server;
-                AwsClient<S3AsyncClient> own = S3Store.client(S3Server.location(server.address()))) {
+                AwsClient<S3AsyncClient> own = Clients.own(server.address(), Clients.OPTIONS.timeout())) {
             client = own.get();
             server.createBucket(client);
             LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request();

@@ -11,30 +11,42 @@ import java.util.stream.IntStream;
  */
 public final class Json {
     /** What is not there, and also JSON's {@code null}. Compare with it by identity. */
-    public static final Json ABSENT = ofText("");
+    public static final Json ABSENT = new Json(Map.of(), Kind.NULL, "");
+
+    private enum Kind {
+        OBJECT,
+        ARRAY,
+        STRING,
+        NUMBER_OR_BOOLEAN,
+        NULL
+    }
 
     /** Of an array, under the names 0, 1 and so on. */
     private final Map<String, Json> members;
 
-    private final boolean array;
+    private final Kind kind;
     private final String text;
 
-    private Json(Map<String, Json> members, boolean array, String text) {
+    private Json(Map<String, Json> members, Kind kind, String text) {
         this.members = members;
-        this.array = array;
+        this.kind = kind;
         this.text = text;
     }
 
     static Json ofObject(Map<String, Json> members) {
-        return new Json(members, false, "");
+        return new Json(members, Kind.OBJECT, "");
     }
 
     static Json ofArray(Map<String, Json> members) {
-        return new Json(members, true, "");
+        return new Json(members, Kind.ARRAY, "");
     }
 
     static Json ofText(String text) {
-        return new Json(Map.of(), false, text);
+        return new Json(Map.of(), Kind.STRING, text);
+    }
+
+    static Json ofNumberOrBoolean(String text) {
+        return new Json(Map.of(), Kind.NUMBER_OR_BOOLEAN, text);
     }
 
     /**
@@ -72,15 +84,20 @@ public final class Json {
 
     /** The values in this array, in their order; empty for anything else. */
     public List<Json> elements() {
-        return IntStream.range(0, array ? members.size() : 0)
+        return IntStream.range(0, kind == Kind.ARRAY ? members.size() : 0)
                 .mapToObj(index -> get(String.valueOf(index)))
                 .toList();
+    }
+
+    /** The names of the members of this object, sorted; empty for anything else. */
+    public List<String> names() {
+        return kind == Kind.OBJECT ? members.keySet().stream().sorted().toList() : List.of();
     }
 
     /**
      * Writes an object, with its members in the order of their names.
      *
-     * @param members each a {@link CharSequence}, or a map of the same kind
+     * @param members each a {@link CharSequence}, a value that was parsed, or a map of the same kind
      * @throws IllegalArgumentException if a member is anything else
      */
     public static String write(Map<String, ?> members) {
@@ -101,12 +118,31 @@ public final class Json {
                 write(object, json);
             } else if (member.getValue() instanceof CharSequence string) {
                 quote(string.toString(), json);
+            } else if (member.getValue() instanceof Json parsed) {
+                parsed.writeTo(json);
             } else {
                 throw new IllegalArgumentException(
                         "the member '" + member.getKey() + "' is neither text nor a map: give it as one of them");
             }
         }
         json.append('}');
+    }
+
+    private void writeTo(StringBuilder json) {
+        switch (kind) {
+            case OBJECT -> write(members, json);
+            case ARRAY -> {
+                json.append('[');
+                for (int index = 0; index < members.size(); index++) {
+                    json.append(index == 0 ? "" : ",");
+                    get(String.valueOf(index)).writeTo(json);
+                }
+                json.append(']');
+            }
+            case STRING -> quote(text, json);
+            case NUMBER_OR_BOOLEAN -> json.append(text);
+            case NULL -> json.append("null");
+        }
     }
 
     private static void quote(String text, StringBuilder json) {

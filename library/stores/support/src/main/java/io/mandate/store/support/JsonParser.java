@@ -100,7 +100,7 @@ final class JsonParser {
             throw unexpected();
         }
         at = word.end();
-        return word.group().equals("null") ? Json.ABSENT : Json.ofText(word.group());
+        return word.group().equals("null") ? Json.ABSENT : Json.ofNumberOrBoolean(word.group());
     }
 
     /** Parses what follows the opening quotation mark. */

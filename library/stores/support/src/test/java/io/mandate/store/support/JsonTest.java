@@ -130,4 +130,13 @@ class JsonTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("100 levels");
     }
+
+    @Test
+    void whatWasParsedIsWrittenWithItsTypes() {
+        String text = "{\"a\":[1.50,\"1\",true,null,{},[]],\"b\":\"\"}";
+
+        assertThat(Json.write(Map.of("kept", Json.parse(text)))).isEqualTo("{\"kept\":" + text + "}");
+        assertThat(Json.parse(text).names()).containsExactly("a", "b");
+        assertThat(Json.parse(text).get("a").names()).isEmpty();
+    }
 }

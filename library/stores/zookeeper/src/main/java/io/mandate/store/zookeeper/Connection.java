@@ -1,6 +1,7 @@
 package io.mandate.store.zookeeper;
 
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,6 +25,8 @@ import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The connection to an ensemble, replaced whenever it is lost. Requests wait until there is one, and are sent once.
@@ -35,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Answers come on a thread of ZooKeeper's client.
  */
 final class Connection implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
     /** ZooKeeper derives the names of its threads from that of the thread that creates it. */
     private static final String THREAD = "mandate-zookeeper";
 
@@ -51,6 +57,8 @@ final class Connection implements AutoCloseable {
 
     /** For leases, and as many for other records. A server answers in order, so a renewal waits for no more. */
     private static final int UNDER_WAY_MAX = 32;
+
+    private static final long DIGESTS_PAUSE_NANOS = 1_000_000_000;
 
     private static final class Request<A> {
         final Function<ZooKeeper, CompletionStage<A>> question;
@@ -82,14 +90,14 @@ final class Connection implements AutoCloseable {
     /** One client with its one connection. */
     private final class Link implements Watcher {
         final ZooKeeper client;
+        final List<String> logins;
         volatile long heardNanos;
         long connectedNanos;
 
-        Link() throws IOException {
+        Link(List<String> logins) throws IOException {
+            this.logins = logins;
             client = new ZooKeeper(options.addresses(), SESSION_TIMEOUTS * timeoutMillis, this, false, config);
-            if (!options.digest().isEmpty()) {
-                client.addAuthInfo("digest", options.digest().getBytes(StandardCharsets.UTF_8));
-            }
+            logins.forEach(login -> client.addAuthInfo("digest", login.getBytes(StandardCharsets.UTF_8)));
         }
 
         @Override
@@ -117,12 +125,15 @@ final class Connection implements AutoCloseable {
     private final Consumer<ZooKeeper> begun;
     private final int timeoutMillis;
     private final RequestSlots slots;
+    private final Digests digests;
+    private final CountDownLatch closing = new CountDownLatch(1);
 
     // The fields below are guarded by this. New links are created under the lock, so their events find them here.
     private final Set<Request<?>> waiting = new LinkedHashSet<>();
     private @Nullable Link link;
     private boolean connected;
     private boolean closed;
+    private boolean shortenedTimeoutTold;
     private int failures;
     private String problem = "";
 
@@ -139,7 +150,11 @@ final class Connection implements AutoCloseable {
         this.begun = begun;
         this.timeoutMillis = (int) options.timeout().toMillis();
         this.slots = new RequestSlots(store, UNDER_WAY_MAX, options.timeout());
+        this.digests = new Digests(options);
         start(this::open);
+        if (digests.mayChange()) {
+            start(this::followDigests);
+        }
     }
 
     private static Thread start(Runnable task) {
@@ -186,7 +201,8 @@ final class Connection implements AutoCloseable {
                 }
                 return new StoreException("no server of " + store + " has accepted a connection within "
                         + timeoutMillis + " ms" + problem
-                        + ": see whether these are their addresses, and whether most of them run");
+                        + ": see whether these are their addresses, whether most of them run, and whether this"
+                        + " host has used up their maxClientCnxns");
             }
         }
         if (System.nanoTime() - over.heardNanos >= TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
@@ -200,16 +216,57 @@ final class Connection implements AutoCloseable {
         return new StoreException("the connection to " + store + " was closed here: connect again");
     }
 
-    private synchronized void open() {
-        if (closed) {
-            return;
-        }
+    private void open() {
         try {
-            link = new Link();
-        } catch (IOException failed) {
+            List<String> logins = digests.read();
+            synchronized (this) {
+                if (!closed) {
+                    link = new Link(logins);
+                }
+            }
+        } catch (IOException | StoreException failed) {
+            openLater(failed);
+        }
+    }
+
+    private synchronized void openLater(Exception failed) {
+        if (!closed) {
             problem = " (" + failed.getMessage() + ")";
             failures++;
             start(() -> replace(null));
+        }
+    }
+
+    /** A connection cannot give up an identity, so other digests need another one. */
+    private void followDigests() {
+        try {
+            while (!closing.await(DIGESTS_PAUSE_NANOS, TimeUnit.NANOSECONDS)) {
+                Link present = link();
+                // There is a link only if the file could be read once, and then reading it cannot fail.
+                if (present != null && !present.logins.equals(digests.read())) {
+                    lost(present, KeeperState.Disconnected);
+                }
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized @Nullable Link link() {
+        return link;
+    }
+
+    /** Servers bound the session timeout, and the client gives a silent one two thirds of it. */
+    private synchronized void tellIfTimeoutIsShortened(ZooKeeper client) {
+        long silenceMillisMax = client.getSessionTimeout() * 2L / 3;
+        if (silenceMillisMax < timeoutMillis && !shortenedTimeoutTold) {
+            shortenedTimeoutTold = true;
+            LOG.warn(
+                    "timeout-shortened store=\"{}\" asked-ms={} granted-ms={} remedy=\"choose that timeout, or raise"
+                            + " maxSessionTimeout of the servers\"",
+                    LogText.escaped(store),
+                    timeoutMillis,
+                    silenceMillisMax);
         }
     }
 
@@ -219,6 +276,7 @@ final class Connection implements AutoCloseable {
             if (opened != link) {
                 return;
             }
+            tellIfTimeoutIsShortened(opened.client);
             opened.connectedNanos = System.nanoTime();
             opened.heardNanos = opened.connectedNanos;
             connected = true;
@@ -264,6 +322,7 @@ final class Connection implements AutoCloseable {
 
     @Override
     public void close() {
+        closing.countDown();
         Link last;
         List<Request<?>> unsent;
         synchronized (this) {

@@ -32,11 +32,30 @@ final class Failures {
                         + " give it credentials, or do not ask for records that only their creator can read";
             case AUTHFAILED ->
                 " refused the login of this client: correct its credentials (org.apache.zookeeper logs why)";
-            case CONNECTIONLOSS, SESSIONEXPIRED ->
+            case SESSIONCLOSEDREQUIRESASLAUTH ->
+                " serves only authenticated clients: give this one the login that its servers enforce";
+            case QUOTAEXCEEDED ->
+                " cannot " + request + ", because a hard quota is used up: raise it with 'setquota' on " + root
+                        + " or a path above it in zkCli.sh, and delete no records";
+            case THROTTLEDOP ->
+                " is overloaded, and has dropped the request to " + request + ": see how long its disks take to write";
+            case NOCHILDRENFOREPHEMERALS ->
+                " cannot " + request + ", because a znode above it is ephemeral: choose another root than " + root;
+            case UNIMPLEMENTED -> " does not know the request to " + request + ": use ZooKeeper 3.5 or later";
+            case CONNECTIONLOSS, SESSIONEXPIRED, SESSIONMOVED ->
                 " closed the connection before it answered the request to " + request
                         + ", which may have been carried out: later requests go to another server";
             default -> " answered the request to " + request + " with " + code + ": see the logs of its servers";
         };
-        return new StoreException(store + problem, KeeperException.create(code));
+        return new StoreException(store + problem, causeOf(code));
+    }
+
+    /** ZooKeeper has no exception for some of its codes. */
+    private static KeeperException causeOf(Code code) {
+        try {
+            return KeeperException.create(code);
+        } catch (IllegalArgumentException none) {
+            return KeeperException.create(Code.SYSTEMERROR);
+        }
     }
 }

@@ -5,6 +5,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
@@ -17,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * that it reports every change after those that they read. Thread-safe.
  */
 final class RecordWatches implements Watcher {
+    private static final long PAUSE_SECONDS_AFTER_REFUSAL = 1;
+
+    private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final Map<String, List<Runnable>> callbacks = new HashMap<>();
 
     /** Set by the connection whenever it is a new one. */
@@ -59,7 +66,6 @@ final class RecordWatches implements Watcher {
         }
     }
 
-    /** After a failure the connection is lost, and {@link #begin} will do it. */
     private void watchNextChange(String path) {
         ZooKeeper present = client;
         if (present != null && !callbacks(path).isEmpty()) {
@@ -67,10 +73,17 @@ final class RecordWatches implements Watcher {
         }
     }
 
+    /** If the connection is lost, {@link #begin} sets the watch. A server may also refuse it, as for an overload. */
     private void watched(int result, String path, @Nullable Object context, @Nullable Stat stat) {
         Code code = Failures.codeOf(result);
         if (code == Code.OK || code == Code.NONODE) {
             callbacks(path).forEach(Runnable::run);
+        } else if (code != Code.CONNECTIONLOSS && code != Code.SESSIONEXPIRED && refused.add(path)) {
+            CompletableFuture.delayedExecutor(PAUSE_SECONDS_AFTER_REFUSAL, TimeUnit.SECONDS)
+                    .execute(() -> {
+                        refused.remove(path);
+                        watchNextChange(path);
+                    });
         }
     }
 }

@@ -29,6 +29,11 @@ record ZnodeVersion(long transaction, int writes) {
         return writes != ANY;
     }
 
+    /** Whether one more write would give a version that ZooKeeper cannot compare with. */
+    boolean isLastComparable() {
+        return writes + 1 == ANY;
+    }
+
     /** Whether a znode that was just written at this version is another one than that which had it. */
     boolean isOfEarlierZnode(Stat written) {
         return written.getCzxid() > transaction;

@@ -1,12 +1,15 @@
 package io.mandate.store.zookeeper;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.common.ZKConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How to reach a ZooKeeper ensemble, and where it keeps the records of elections.
@@ -20,6 +23,7 @@ import org.apache.zookeeper.common.ZKConfig;
  * @param creatorOnly whether only those who are authenticated as the creator of a record may read and write it;
  *     otherwise everybody may
  * @param clientProperties settings of ZooKeeper's client, as for TLS; they come before system properties
+ * @param digestFile takes the place of {@code digest}, see {@link #withDigestFile}; null for none
  */
 public record ZooKeeperOptions(
         String servers,
@@ -27,7 +31,8 @@ public record ZooKeeperOptions(
         Duration timeout,
         String digest,
         boolean creatorOnly,
-        Map<String, String> clientProperties) {
+        Map<String, String> clientProperties,
+        @Nullable Path digestFile) {
     /** The path of the records. */
     public static final String ROOT_DEFAULT = "/mandate";
 
@@ -47,10 +52,25 @@ public record ZooKeeperOptions(
             throw new IllegalArgumentException("a timeout of " + timeout + " for requests to ZooKeeper is not between "
                     + TIMEOUT_MIN + " and " + TIMEOUT_MAX + ": choose another one");
         }
-        if (!digest.isEmpty() && digest.indexOf(':') < 1) {
+        if (!digest.isEmpty() && !isDigest(digest)) {
             throw new IllegalArgumentException("the digest has no user before a colon: give it as user:password");
         }
         clientProperties = Map.copyOf(clientProperties);
+    }
+
+    /** Without a file of digests. */
+    public ZooKeeperOptions(
+            String servers,
+            String root,
+            Duration timeout,
+            String digest,
+            boolean creatorOnly,
+            Map<String, String> clientProperties) {
+        this(servers, root, timeout, digest, creatorOnly, clientProperties, null);
+    }
+
+    static boolean isDigest(String text) {
+        return text.indexOf(':') > 0;
     }
 
     private static void requireServers(String servers) {
@@ -90,12 +110,12 @@ public record ZooKeeperOptions(
 
     /** Below another path. Elections below different roots have nothing to do with each other. */
     public ZooKeeperOptions withRoot(String path) {
-        return new ZooKeeperOptions(servers, path, timeout, digest, creatorOnly, clientProperties);
+        return new ZooKeeperOptions(servers, path, timeout, digest, creatorOnly, clientProperties, digestFile);
     }
 
     /** With another timeout of requests. */
     public ZooKeeperOptions withTimeout(Duration limit) {
-        return new ZooKeeperOptions(servers, root, limit, digest, creatorOnly, clientProperties);
+        return new ZooKeeperOptions(servers, root, limit, digest, creatorOnly, clientProperties, digestFile);
     }
 
     /**
@@ -104,7 +124,17 @@ public record ZooKeeperOptions(
      * @param userAndPassword with a colon between them
      */
     public ZooKeeperOptions withDigest(String userAndPassword) {
-        return new ZooKeeperOptions(servers, root, timeout, userAndPassword, true, clientProperties);
+        return new ZooKeeperOptions(servers, root, timeout, userAndPassword, true, clientProperties, null);
+    }
+
+    /**
+     * As {@link #withDigest}, which it replaces, with each line of a file. The file is read every second. ZooKeeper
+     * takes another password for another user, so a client needs both while the ACLs of the records are changed.
+     *
+     * @param file has 1 to 8 lines of the form {@code user:password}
+     */
+    public ZooKeeperOptions withDigestFile(Path file) {
+        return new ZooKeeperOptions(servers, root, timeout, "", true, clientProperties, Objects.requireNonNull(file));
     }
 
     /**
@@ -112,14 +142,14 @@ public record ZooKeeperOptions(
      * certificate.
      */
     public ZooKeeperOptions withCreatorOnly() {
-        return new ZooKeeperOptions(servers, root, timeout, digest, true, clientProperties);
+        return new ZooKeeperOptions(servers, root, timeout, digest, true, clientProperties, digestFile);
     }
 
     /** With one more setting of ZooKeeper's client, such as {@code "zookeeper.ssl.trustStore.location"}. */
     public ZooKeeperOptions withClientProperty(String name, String value) {
         Map<String, String> properties = new HashMap<>(clientProperties);
         properties.put(name, value);
-        return new ZooKeeperOptions(servers, root, timeout, digest, creatorOnly, properties);
+        return new ZooKeeperOptions(servers, root, timeout, digest, creatorOnly, properties, digestFile);
     }
 
     /** The servers without a path. */

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
@@ -87,7 +88,7 @@ final class ZooKeeperRecords implements CasStore {
     private CompletableFuture<Boolean> readBarrier(ZooKeeper client) {
         CompletableFuture<Code> checked = new CompletableFuture<>();
         client.multi(
-                List.of(Op.check(root, ANY_VERSION)),
+                List.of(Op.check(root.isEmpty() ? "/" : root, ANY_VERSION)),
                 (result, asked, context, results) -> checked.complete(Failures.codeOf(result)),
                 null);
         return checked.thenApply(code -> {
@@ -155,9 +156,21 @@ final class ZooKeeperRecords implements CasStore {
             ZooKeeper client, String path, ZnodeVersion expected, byte[] content) {
         if (!expected.isComparable()) {
             return CompletableFuture.failedFuture(new StoreException(path + " of " + guarantees.store()
-                    + " was written 2^32 times, and ZooKeeper cannot compare such a version: run 'set " + path
-                    + " \"\"' in zkCli.sh, which makes it new"));
+                    + " was written 2^32 times, and ZooKeeper cannot compare such a version: write the same content to"
+                    + " it once more, by another client"));
         }
+        CompletableFuture<Written> replaced = expected.isLastComparable()
+                ? setTwice(client, path, expected, content)
+                : set(client, path, expected, content);
+        return replaced.thenApply(answer -> switch (answer.code) {
+            case OK -> Optional.of(versionAfter(expected, path, answer.requireStat()));
+            case BADVERSION, NONODE -> Optional.empty();
+            default -> throw failures.of(answer.code, write(path, content));
+        });
+    }
+
+    private static CompletableFuture<Written> set(
+            ZooKeeper client, String path, ZnodeVersion expected, byte[] content) {
         CompletableFuture<Written> replaced = new CompletableFuture<>();
         client.setData(
                 path,
@@ -165,11 +178,22 @@ final class ZooKeeperRecords implements CasStore {
                 expected.writes(),
                 (result, asked, context, stat) -> replaced.complete(new Written(Failures.codeOf(result), stat)),
                 null);
-        return replaced.thenApply(answer -> switch (answer.code) {
-            case OK -> Optional.of(versionAfter(expected, path, answer.requireStat()));
-            case BADVERSION, NONODE -> Optional.empty();
-            default -> throw failures.of(answer.code, write(path, content));
-        });
+        return replaced;
+    }
+
+    /** In one transaction, so that nobody sees the version between the two. */
+    private static CompletableFuture<Written> setTwice(
+            ZooKeeper client, String path, ZnodeVersion expected, byte[] content) {
+        CompletableFuture<Written> replaced = new CompletableFuture<>();
+        client.multi(
+                List.of(Op.setData(path, NO_CONTENT, expected.writes()), Op.setData(path, content, ANY_VERSION)),
+                (result, asked, context, results) -> {
+                    Code code = Failures.codeOf(result);
+                    Stat stat = code == Code.OK ? ((OpResult.SetDataResult) results.get(1)).getStat() : null;
+                    replaced.complete(new Written(code, stat));
+                },
+                null);
+        return replaced;
     }
 
     private static String write(String path, byte[] content) {

@@ -2,6 +2,7 @@ package io.mandate.store.zookeeper;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreProvider;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -9,11 +10,12 @@ import java.util.Map;
 /**
  * Opens ZooKeeper by addresses such as {@code zk://zk1:2181,zk2:2181/app}, or with {@code zookeeper} for {@code zk}.
  * The environment variable {@value #DIGEST_VARIABLE} may have a user and a password, as for
- * {@link ZooKeeperOptions#withDigest}, with a colon between them. TLS and SASL are set by the system properties of
- * ZooKeeper's client.
+ * {@link ZooKeeperOptions#withDigest}, with a colon between them; otherwise {@value #DIGEST_FILE_VARIABLE} may name a
+ * file with those. TLS and SASL are set by the system properties of ZooKeeper's client.
  */
 public final class ZooKeeperStoreProvider implements StoreProvider {
     static final String DIGEST_VARIABLE = "ZOOKEEPER_DIGEST";
+    static final String DIGEST_FILE_VARIABLE = "ZOOKEEPER_DIGEST_FILE";
 
     private static final String SCHEME = "zk";
 
@@ -47,6 +49,10 @@ public final class ZooKeeperStoreProvider implements StoreProvider {
         ZooKeeperOptions options =
                 ZooKeeperOptions.of(address.replaceFirst("^[^:]*:(//)?", "")).withTimeout(timeout);
         String digest = environment.getOrDefault(DIGEST_VARIABLE, "");
-        return digest.isEmpty() ? options : options.withDigest(digest);
+        if (!digest.isEmpty()) {
+            return options.withDigest(digest);
+        }
+        String file = environment.getOrDefault(DIGEST_FILE_VARIABLE, "");
+        return file.isEmpty() ? options : options.withDigestFile(Path.of(file));
     }
 }

@@ -117,6 +117,21 @@ class SecureServerTest {
         }
     }
 
+    @Test
+    void aCertificateThatTheServersRefuseIsReplacedWithoutARestart() throws Exception {
+        Path keys = Files.copy(directory.resolve("server.p12"), directory.resolve("replaced.p12"));
+        try (LeaseStore store = ZooKeeperStore.connect(withCertificate()
+                .withClientProperty("zookeeper.ssl.keyStore.location", keys.toString())
+                .withRoot("/replaced"))) {
+            assertThatThrownBy(() -> store.read("k").toCompletableFuture().join())
+                    .hasCauseInstanceOf(StoreException.class);
+
+            Files.write(keys, Files.readAllBytes(directory.resolve("client.p12")));
+
+            assertThat(Answers.await(() -> store.read("k"))).isEmpty();
+        }
+    }
+
     /** A section of JAAS that other clients in this JVM do not use. */
     private static ZooKeeperOptions withSasl(String password) {
         Configuration.setConfiguration(new Configuration() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,9 @@ class ZooKeeperStoreProviderTest {
 
         assertThat(new ZooKeeperStoreProvider(environment).options("zk://zk1/app", TIMEOUT))
                 .isEqualTo(ZooKeeperOptions.of("zk1/app").withTimeout(TIMEOUT).withDigest("app:secret"));
+        assertThat(new ZooKeeperStoreProvider(Map.of("ZOOKEEPER_DIGEST_FILE", "digests"))
+                        .options("zk://zk1/app", TIMEOUT))
+                .isEqualTo(ZooKeeperOptions.of("zk1/app").withTimeout(TIMEOUT).withDigestFile(Path.of("digests")));
         assertThat(new ZooKeeperStoreProvider(Map.of()).options("zk://zk1/app", TIMEOUT))
                 .isEqualTo(ZooKeeperOptions.of("zk1/app").withTimeout(TIMEOUT));
     }

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.MandateConfigurationException;
 import java.time.Duration;
@@ -66,8 +67,8 @@ final class BareDurations implements BindHandler {
             } else if (text.matches("\\d+")) {
                 LOG.warn(
                         "duration-without-unit property={} value={} read-as={} remedy=\"add ms or s\"",
-                        name,
-                        text,
+                        LogText.word(name),
+                        LogText.word(text),
                         duration);
             }
         }

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Stores;
@@ -47,12 +48,13 @@ class StoreConfiguration {
             return new EmulatedLeases(new LocalRecords());
         }
         try {
-            LeaseStore store =
-                    open(properties, dataSources, environment, Objects.requireNonNull(beans.getBeanClassLoader()));
+            LeaseStore store = open(properties, dataSources, environment, beans);
             for (String dataSource : beans.getBeanNamesForType(DataSource.class, false, false)) {
                 beans.registerDependentBean(dataSource, "mandateStore"); // so that it is closed later
             }
-            LOG.info("store-opened store=\"{}\"", store.guarantees().store());
+            LOG.info(
+                    "store-opened store=\"{}\"",
+                    LogText.escaped(store.guarantees().store()));
             return store;
         } catch (IllegalArgumentException | StoreException | IOException refused) {
             throw new MandateConfigurationException(refused, "Check the properties mandate.store.*.");
@@ -63,12 +65,25 @@ class StoreConfiguration {
             StoreProperties properties,
             ObjectProvider<DataSource> dataSources,
             Environment environment,
-            ClassLoader classes)
+            ConfigurableListableBeanFactory beans)
             throws IOException {
+        ClassLoader classes = Objects.requireNonNull(beans.getBeanClassLoader());
         String url = url(properties, dataSources, environment);
         String directory = properties.embedded().dataDir();
         if (url != null && directory != null) {
             throw new IllegalArgumentException("url and embedded.data-dir name two stores: remove one");
+        }
+        String database = properties.mongodb().database();
+        if (database != null) {
+            if (url != null || directory != null) {
+                throw new IllegalArgumentException("mongodb.database and " + (url != null ? "url" : "embedded.data-dir")
+                        + " name two stores: remove one");
+            }
+            require(
+                    "io.mandate.store.mongodb.MongoStore",
+                    classes,
+                    "Add the dependency io.mandate:mandate-store-mongodb.");
+            return ApplicationMongoStore.open(beans, database, properties);
         }
         if (url != null && StringUtils.startsWithIgnoreCase(url, "jdbc:")) {
             return JdbcStore.open(url, StoreCredentials.of(url, environment), options(properties, null));
@@ -98,7 +113,10 @@ class StoreConfiguration {
         if (variable.isBlank() || variable.equals(properties.url())) {
             return properties.url();
         }
-        if (properties.url() == null && properties.embedded().dataDir() == null && dataSources.getIfUnique() == null) {
+        if (properties.url() == null
+                && properties.embedded().dataDir() == null
+                && properties.mongodb().database() == null
+                && dataSources.getIfUnique() == null) {
             return variable.matches("(?s)[^:]*:\\d+(,.*)?|\\[.*") ? "etcd://" + variable : variable;
         }
         LOG.warn("store-variable-ignored cause=\"MANDATE_STORE or mandate.store is set, and the application has another"
@@ -122,7 +140,8 @@ class StoreConfiguration {
             throw new MandateConfigurationException(
                     "Elections need a store, and there is no mandate.store.url and no single or primary DataSource.",
                     "Set mandate.store.url, as to etcd://host:2379 or kubernetes:, or define a"
-                            + " DataSource or a LeaseStore. In a test, use @AutoConfigureMandate.");
+                            + " DataSource or a LeaseStore. For the application's MongoClient, set"
+                            + " mandate.store.mongodb.database. In a test, use @AutoConfigureMandate.");
         }
         DataSource pool = withoutSpringProxies(dataSource);
         JdbcOptions options = options(properties, properties.jdbc().notifications() ? pool : null);

@@ -42,6 +42,7 @@ final class StoreCredentials {
                 || (named != null && !named.equals(user))
                 || parameters.containsKey("password")
                 || environment.containsProperty("MANDATE_JDBC_PASSWORD")
+                || environment.containsProperty("MANDATE_JDBC_PASSWORD_FILE")
                 || url.matches("(?is)jdbc:oracle:\\w+:[^@]+@.*|[^@]*//[^/?;]+@.*")) {
             return login;
         }

@@ -17,13 +17,33 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param timeout Time limit of one request.
  * @param jdbc The store on the application's DataSource, or at a JDBC URL.
  * @param embedded A node of Mandate within the application.
+ * @param mongodb The store on the application's MongoClient.
  */
 @ConfigurationProperties(prefix = "mandate.store", ignoreUnknownFields = false)
 public record StoreProperties(
         @Nullable String url,
         @DefaultValue("1s") Duration timeout,
         @DefaultValue Jdbc jdbc,
-        @DefaultValue Embedded embedded) {
+        @DefaultValue Embedded embedded,
+        @DefaultValue Mongodb mongodb) {
+    @ConstructorBinding
+    public StoreProperties {}
+
+    /** Without a store on MongoDB. */
+    public StoreProperties(@Nullable String url, Duration timeout, Jdbc jdbc, Embedded embedded) {
+        this(url, timeout, jdbc, embedded, new Mongodb(null, "mandate"));
+    }
+
+    /**
+     * The store on the application's MongoClient.
+     *
+     * @param database Database of the store. Setting it chooses this store, also if there is a DataSource.
+     * @param collection Name of the collection.
+     */
+    public record Mongodb(
+            @Nullable String database,
+            @DefaultValue("mandate") String collection) {}
+
     /**
      * The store in a database.
      *

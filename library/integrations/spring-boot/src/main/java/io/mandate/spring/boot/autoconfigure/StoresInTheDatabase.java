@@ -37,6 +37,9 @@ final class StoresInTheDatabase implements DependsOnDatabaseInitializationDetect
                         properties.bind("mandate.store.url", String.class).orElse("jdbc:"), "jdbc:")
                 && !properties
                         .bind("mandate.store.embedded.data-dir", String.class)
+                        .isBound()
+                && !properties
+                        .bind("mandate.store.mongodb.database", String.class)
                         .isBound();
     }
 

@@ -1,9 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Resolves the jars of one server with S3's interface. They need versions of libraries that ours do not. -->
+<!-- Resolves the jars of one server that is written for the JVM. They need versions of libraries that ours do not. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.mandate.servers</groupId>
-  <artifactId>s3-server</artifactId>
+  <artifactId>java-server</artifactId>
   <version>1</version>
   <dependencyManagement>
     <dependencies>

@@ -1,0 +1,117 @@
+package io.mandate.election.spi.jdbc;
+
+import java.sql.SQLException;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * The SQLState of a failure, also from drivers that report none or a misleading one: those of SQL Server, Oracle,
+ * Spanner and SQLite. Their vendor codes overlap, so a code counts only together with a sign of its driver.
+ */
+public final class SqlStates {
+    private static final String GENERAL = "HY000";
+    private static final String CONFLICT = "40001";
+    private static final String DUPLICATE_KEY = "23505";
+    private static final String MISSING_TABLE = "42S02";
+    private static final String EXISTING_TABLE = "42S01";
+    private static final String NOT_PERMITTED = "42501";
+    private static final String LOCK_TIMEOUT = "HYT00";
+    private static final String READ_ONLY = "25006";
+    private static final String UNAVAILABLE = "08006";
+
+    /** mssql-jdbc appends the server's "state" to S000, a number that only tells where an error was raised. */
+    private static final Pattern OF_SQL_SERVER = Pattern.compile("S0\\d{3,}");
+
+    private SqlStates() {}
+
+    /**
+     * The state as the standard, ODBC or PostgreSQL has it, such as 40001 for a transaction that may run again, 23505
+     * for a duplicate key, and 42S02 for a missing table. Empty if there is none.
+     */
+    public static String of(SQLException failure) {
+        String state = failure.getSQLState() == null ? "" : failure.getSQLState();
+        String type = failure.getClass().getName();
+        String message = String.valueOf(failure.getMessage());
+        int code = failure.getErrorCode();
+        if (type.startsWith("com.google.cloud.spanner.")) {
+            return ofSpanner(code, message);
+        }
+        if (type.startsWith("org.sqlite.")) {
+            return ofSqlite(code, message);
+        }
+        if (type.startsWith("com.microsoft.sqlserver.")
+                || OF_SQL_SERVER.matcher(state).matches()) {
+            return ofSqlServer(code, state);
+        }
+        return message.startsWith(String.format(Locale.ROOT, "ORA-%05d", code)) ? ofOracle(code, state) : state;
+    }
+
+    private static String ofSqlServer(int code, String state) {
+        return switch (code) {
+            case 208 -> MISSING_TABLE;
+            case 2714 -> EXISTING_TABLE;
+            case 207 -> "42S22";
+            case 2760 -> "3F000";
+            case 229, 230, 262, 916 -> NOT_PERMITTED;
+            // Syntax, and types that do not fit.
+            case 102, 156, 206, 257, 402 -> "42000";
+            case 2601, 2627 -> DUPLICATE_KEY;
+            case 515, 547 -> "23000";
+            // Values that are too long, too large, or cannot be converted.
+            case 220, 245, 2628, 8115, 8152 -> "22000";
+            // A deadlock; conflicts of SNAPSHOT, and of tables in memory.
+            case 1205, 3960, 3961, 41301, 41302, 41305, 41325 -> CONFLICT;
+            case 1222 -> LOCK_TIMEOUT;
+            case 3906 -> READ_ONLY;
+            // The transaction can only be rolled back.
+            case 3930 -> "25P02";
+            // A killed session; a database that is offline, or in a failover of an availability group or of Azure.
+            case 596, 942, 976, 978, 983, 4060, 6005, 40197, 40501, 40613 -> UNAVAILABLE;
+            // With xopenStates=true, the driver says 42000 for the same.
+            default -> state.equals("42000") || OF_SQL_SERVER.matcher(state).matches() ? GENERAL : state;
+        };
+    }
+
+    private static String ofOracle(int code, String state) {
+        return switch (code) {
+            case 1 -> DUPLICATE_KEY;
+            case 942 -> MISSING_TABLE;
+            case 955 -> EXISTING_TABLE;
+            // A deadlock, and two ways in which a serializable transaction fails.
+            case 60, 8176, 8177 -> CONFLICT;
+            case 54, 30006 -> LOCK_TIMEOUT;
+            case 1013 -> "57014";
+            case 16000 -> READ_ONLY;
+            default -> state;
+        };
+    }
+
+    /** The codes are gRPC's. They are so few that only the text tells of a table. */
+    private static String ofSpanner(int code, String message) {
+        return switch (code) {
+            case 3 -> message.contains("Table not found") ? MISSING_TABLE : "42000";
+            case 5 -> message.contains("relation \"") && message.contains("does not exist") ? MISSING_TABLE : GENERAL;
+            case 6 -> DUPLICATE_KEY;
+            case 7 -> NOT_PERMITTED;
+            case 9 -> {
+                if (message.contains("Duplicate name in schema")) {
+                    yield EXISTING_TABLE;
+                }
+                yield message.contains("concurrent schema change") ? CONFLICT : GENERAL;
+            }
+            case 10 -> CONFLICT;
+            case 14 -> UNAVAILABLE;
+            default -> GENERAL;
+        };
+    }
+
+    private static String ofSqlite(int code, String message) {
+        return switch (code) {
+            case 1 -> message.contains("no such table") ? MISSING_TABLE : GENERAL;
+            case 5 -> message.contains("SQLITE_BUSY_SNAPSHOT") ? CONFLICT : LOCK_TIMEOUT;
+            case 8 -> READ_ONLY;
+            case 19 -> "23000";
+            default -> GENERAL;
+        };
+    }
+}

@@ -1,0 +1,45 @@
+package io.mandate.election.spi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SecretFileTest {
+    private static SecretFile oneLineIn(Path file) {
+        return new SecretFile(file, "one line", lines -> lines.size() == 1);
+    }
+
+    @Test
+    void theLastSecretIsKeptWhileItsFileIsReplaced(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("secret"), "\uFEFF first \r\n\r\n");
+        SecretFile secret = oneLineIn(file);
+        assertThat(secret.lines()).containsExactly(" first ");
+
+        Files.delete(file);
+        assertThat(secret.lines()).containsExactly(" first ");
+        Files.createFile(file);
+        assertThat(secret.lines()).containsExactly(" first ");
+        Files.writeString(file, "second");
+        assertThat(secret.lines()).containsExactly("second");
+    }
+
+    @Test
+    void aFileThatWasNeverUsableIsNamedWithoutItsContent(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("file");
+        SecretFile secret = oneLineIn(file);
+        assertThatThrownBy(secret::lines).hasMessageContainingAll(file.toString(), "NoSuchFile", "one line");
+
+        Files.writeString(file, "hush\nhush");
+        assertThatThrownBy(secret::lines).hasMessageContaining("another form").hasMessageNotContaining("hush");
+        Files.writeString(file, "hüsh", StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(secret::lines).hasMessageContaining("UTF-8");
+        Files.writeString(file, "x".repeat(SecretFile.BYTES_MAX + 1));
+        assertThatThrownBy(secret::lines).hasMessageContaining("more than 65536 bytes");
+    }
+}

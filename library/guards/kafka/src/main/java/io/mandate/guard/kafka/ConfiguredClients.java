@@ -1,0 +1,87 @@
+package io.mandate.guard.kafka;
+
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** Derives all three clients from the settings of the user's producer. */
+final class ConfiguredClients implements Clients {
+    /** For each request, and for a transaction: as long as a paused leader can hold up consumers. */
+    private static final int TIMEOUT_MILLIS = 10_000;
+
+    /** The reader wants what is there, and closing it waits for its last fetch. */
+    private static final int FETCH_WAIT_MILLIS = 10;
+
+    private final Map<String, Object> settings;
+    private final String transactionalId;
+
+    /** @throws IllegalArgumentException if a setting would defeat the guard */
+    ConfiguredClients(Map<String, Object> settings, String transactionalId) {
+        this.settings = settings;
+        this.transactionalId = transactionalId;
+        if (!settings.containsKey(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG)) {
+            throw new IllegalArgumentException("the producer's settings lack bootstrap.servers: name the brokers");
+        }
+        allowOnly(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
+        allowOnly(ProducerConfig.ACKS_CONFIG, "all", "-1");
+        allowOnly(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "true");
+        allowOnly("transaction.two.phase.commit.enable", "false");
+    }
+
+    private void allowOnly(String name, String... allowed) {
+        String value = String.valueOf(settings.getOrDefault(name, allowed[0])).strip();
+        if (!Set.of(allowed).contains(value) && !Set.of(allowed).contains(value.toLowerCase(Locale.ROOT))) {
+            throw new IllegalArgumentException("the producer's setting " + name + " is '" + value
+                    + "', but the guard needs '" + allowed[0] + "': leave it out");
+        }
+    }
+
+    @Override
+    public Producer<byte[], byte[]> producer() {
+        Map<String, Object> own = new HashMap<>(settings);
+        own.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
+        own.putIfAbsent(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TIMEOUT_MILLIS);
+        own.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT_MILLIS);
+        return new KafkaProducer<>(own, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    @Override
+    public Consumer<byte[], byte[]> consumer() {
+        Map<String, Object> own = sharedWith(ConsumerConfig.configNames());
+        own.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        own.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+        own.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        own.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, FETCH_WAIT_MILLIS);
+        // A poll hands over a whole fetch, so that the reader sees when it has caught up.
+        own.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, Integer.MAX_VALUE);
+        own.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+        return new KafkaConsumer<>(own, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    @Override
+    public Admin admin() {
+        return Admin.create(sharedWith(AdminClientConfig.configNames()));
+    }
+
+    /** What both kinds of client know, and what no client knows: that may be for a plugin, such as a login handler. */
+    private Map<String, Object> sharedWith(Set<String> names) {
+        Set<String> ofProducer = ProducerConfig.configNames();
+        Set<String> ofConsumer = ConsumerConfig.configNames();
+        Map<String, Object> shared = new HashMap<>(settings);
+        shared.keySet().removeIf(name -> ofProducer.contains(name) ? !names.contains(name) : ofConsumer.contains(name));
+        shared.remove(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG);
+        shared.putIfAbsent(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
+        return shared;
+    }
+}

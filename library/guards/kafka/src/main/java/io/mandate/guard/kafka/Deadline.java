@@ -1,0 +1,36 @@
+package io.mandate.guard.kafka;
+
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** When a call stops waiting. It fails with the exceptions of Kafka's clients, so that both are handled alike. */
+record Deadline(long atNanos) {
+    static Deadline after(Duration timeout) {
+        return new Deadline(System.nanoTime() + timeout.toNanos());
+    }
+
+    long remainingNanos() {
+        return Math.max(0, atNanos - System.nanoTime());
+    }
+
+    boolean hasPassed() {
+        return remainingNanos() == 0;
+    }
+
+    <T> T await(Future<T> answer) {
+        try {
+            return answer.get(remainingNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof KafkaException asItIs ? asItIs : new KafkaException(failed.getCause());
+        } catch (java.util.concurrent.TimeoutException late) {
+            throw new TimeoutException("Kafka did not answer in time", late);
+        } catch (InterruptedException interrupted) {
+            throw new InterruptException(interrupted);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.mandate.guard.kafka;
+
+import static java.util.stream.Collectors.joining;
+
+import io.mandate.election.guard.Fence;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What each transaction leaves under the resource's key. Compaction keeps only the latest, so that one also tells who
+ * made the writes before it.
+ *
+ * @param version counts the committed transactions
+ * @param writers the latest sessions that have committed, oldest first; each wrote until the next one began
+ */
+record FenceRecord(Fence fence, long version, List<Writer> writers) {
+    static final FenceRecord NONE = new FenceRecord(Fence.NONE, 0, List.of());
+
+    /** So many sessions may follow a lost answer before its outcome is forgotten. Each costs about 25 bytes a write. */
+    static final int WRITERS_MAX = 8;
+
+    private static final String FORMAT = "mandate-fence 1";
+
+    /** A session, and the first version that it has committed. */
+    record Writer(String session, long firstVersion) {}
+
+    /** What a record says of an earlier commit. */
+    enum Outcome {
+        COMMITTED,
+        /** Another session has written that version. */
+        OVERTAKEN,
+        /** Nobody has written that version so far. */
+        NOT_REACHED,
+        FORGOTTEN
+    }
+
+    FenceRecord {
+        writers = List.copyOf(writers);
+    }
+
+    FenceRecord next(Fence admitted, String session) {
+        List<Writer> next = new ArrayList<>(writers);
+        if (next.isEmpty() || !lastSession().equals(session)) {
+            next.add(new Writer(session, version + 1));
+        }
+        return new FenceRecord(
+                admitted, version + 1, next.subList(Math.max(0, next.size() - WRITERS_MAX), next.size()));
+    }
+
+    private String lastSession() {
+        return writers.get(writers.size() - 1).session();
+    }
+
+    /** @param sent the record of the transaction in question */
+    Outcome outcomeOf(FenceRecord sent) {
+        if (version < sent.version) {
+            return Outcome.NOT_REACHED;
+        }
+        Outcome outcome = Outcome.FORGOTTEN;
+        for (Writer writer : writers) {
+            if (writer.firstVersion() <= sent.version) {
+                outcome = writer.session().equals(sent.lastSession()) ? Outcome.COMMITTED : Outcome.OVERTAKEN;
+            }
+        }
+        return outcome;
+    }
+
+    /** Five lines. The election is last, because its name may be any text. */
+    String encode() {
+        String sessions = writers.stream()
+                .map(writer -> writer.session() + "@" + writer.firstVersion())
+                .collect(joining(" "));
+        return FORMAT + "\n" + fence.token() + "\n" + version + "\n" + sessions + "\n" + fence.election();
+    }
+
+    /** @throws IllegalArgumentException if it is not what {@link #encode} returns */
+    static FenceRecord decode(String text) {
+        String[] lines = text.split("\n", 5);
+        if (lines.length != 5 || !lines[0].equals(FORMAT)) {
+            throw new IllegalArgumentException("it is not five lines that begin with '" + FORMAT + "'");
+        }
+        List<Writer> writers = new ArrayList<>();
+        for (String writer : lines[3].split(" ", -1)) {
+            int at = writer.indexOf('@');
+            if (at < 1) {
+                throw new IllegalArgumentException("its fourth line is no list of writers");
+            }
+            writers.add(new Writer(writer.substring(0, at), Long.parseLong(writer.substring(at + 1))));
+        }
+        return new FenceRecord(new Fence(lines[4], Long.parseLong(lines[1])), Long.parseLong(lines[2]), writers);
+    }
+}

@@ -1,0 +1,207 @@
+package io.mandate.guard.kafka;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Guard;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.NestedWrites;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.Serializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes records and consumed offsets to Kafka in transactions that a deposed leader cannot commit. Consumers must read
+ * with {@code isolation.level=read_committed}: others also see the records of refused writes.
+ *
+ * <pre>{@code
+ * try (KafkaGuard<String, String> guard = KafkaGuard.on(settings, new StringSerializer(), new StringSerializer())
+ *         .resource("invoices")
+ *         .build()) {
+ *     guard.runOnce(term, "invoice-7", draft -> draft.send(new ProducerRecord<>("invoices", "7", invoice)));
+ * }
+ * }</pre>
+ *
+ * <p>A resource is a name for all that the leaders of one election write, to any topics. Its fence and its operations
+ * are in a compacted topic, and are written in the same transaction as the records. The largest token decides, and not
+ * the last caller of {@code initTransactions}: a leader whose producer was fenced by a stale one takes a new producer,
+ * and runs its work again.
+ *
+ * <p>Thread-safe; writes take turns. Two guards of one resource are safe too, but each fences the other's producer, so
+ * share one.
+ *
+ * @param <K> the records' keys
+ * @param <V> the records' values
+ */
+public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoCloseable {
+    private final Clients clients;
+    private final FenceTopic topic;
+    private final String resource;
+    private final Duration timeout;
+    private final int operationsKept;
+    private final Supplier<KafkaDraft<K, V>> drafts;
+    private final NestedWrites nestedWrites;
+
+    private final ReentrantLock turn = new ReentrantLock(true);
+    private final Transactions transactions;
+    private volatile boolean closed;
+
+    /** What one run of the work asks to commit, beside its draft. */
+    private record Prepared<T extends @Nullable Object>(T result, List<ProducerRecord<byte[], byte[]>> operations) {}
+
+    private interface Preparation<K, V, T extends @Nullable Object> {
+        Prepared<T> run(ResourceState state, KafkaDraft<K, V> draft) throws Exception;
+    }
+
+    KafkaGuard(
+            Clients clients,
+            FenceTopic topic,
+            String resource,
+            Duration timeout,
+            int operationsKept,
+            Supplier<KafkaDraft<K, V>> drafts,
+            NestedWrites nestedWrites) {
+        this.clients = clients;
+        this.topic = topic;
+        this.resource = resource;
+        this.timeout = timeout;
+        this.operationsKept = operationsKept;
+        this.drafts = drafts;
+        this.nestedWrites = nestedWrites;
+        this.transactions = new Transactions(clients, topic, resource, timeout);
+    }
+
+    /**
+     * Begins to build a guard.
+     *
+     * @param settings of a producer, at least {@code bootstrap.servers}, and without {@code transactional.id}. The
+     *     clients that read the fence get the same connection and credentials
+     * @param keys configured and closed by the caller
+     * @param values configured and closed by the caller
+     */
+    public static <K, V> KafkaGuardBuilder<K, V> on(Map<String, ?> settings, Serializer<K> keys, Serializer<V> values) {
+        return new KafkaGuardBuilder<>(Map.copyOf(settings), keys, values);
+    }
+
+    /**
+     * Creates the fence topic unless it exists, with three replicas, or one on each broker if there are fewer.
+     *
+     * @throws GuardException if that fails, or the topic or the cluster has settings that the guard refuses
+     */
+    public void createTopic() {
+        Deadline deadline = Deadline.after(timeout);
+        try {
+            Admin admin = KafkaFailure.from(clients::admin);
+            try {
+                // A broker learns of a new topic a moment after it was created.
+                Retries.until(deadline, resource, () -> {
+                    KafkaFailure.fromRunning(() -> topic.createUnlessPresent(admin, deadline));
+                    return true;
+                });
+            } finally {
+                Clients.release(() -> admin.close(Duration.ZERO));
+            }
+        } catch (KafkaFailure failure) {
+            throw new GuardException(
+                    "the topic " + topic.name() + " could not be created: " + failure.getMessage()
+                            + "; check bootstrap.servers, the credentials and the permission to create it",
+                    failure.cause());
+        }
+    }
+
+    @Override
+    public <T extends @Nullable Object> T update(Term term, GuardedWork<KafkaDraft<K, V>, T> work) {
+        return this.<T>write(term, (state, draft) -> new Prepared<T>(work.run(draft), List.of()));
+    }
+
+    @Override
+    public String once(Term term, String operationId, GuardedWork<KafkaDraft<K, V>, String> operation) {
+        Guard.requireName("operation id", operationId);
+        return write(term, (state, draft) -> {
+            Optional<String> before = state.resultOf(operationId);
+            if (before.isPresent()) {
+                return new Prepared<>(before.get(), List.of());
+            }
+            String result = Guard.requireResult(operationId, operation.run(draft));
+            return new Prepared<>(result, state.recordsOf(operationId, result, operationsKept));
+        });
+    }
+
+    private <T extends @Nullable Object> T write(Term term, Preparation<K, V, T> preparation) {
+        nestedWrites.refuse(term.token());
+        Deadline deadline = Deadline.after(timeout);
+        takeTurn(term, deadline);
+        try {
+            return Retries.<T>until(deadline, resource, () -> attempt(term, preparation, deadline));
+        } catch (KafkaFailure failure) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw GuardException.unchecked(resource, term, new InterruptedException());
+            }
+            String tried = failure.isTransient() ? "no success within " + timeout.toMillis() + " ms: " : "";
+            throw GuardException.nothingWritten(
+                    resource, tried + failure.getMessage() + "; " + failure.remedy(), failure.cause());
+        } finally {
+            turn.unlock();
+            endSessionIfClosed();
+        }
+    }
+
+    private void takeTurn(Term term, Deadline deadline) {
+        if (turn.isHeldByCurrentThread()) {
+            throw new IllegalStateException("a write to " + resource
+                    + " began within the work of another one: make all changes by its draft, or write after it");
+        }
+        try {
+            if (!turn.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+                String why = "other writes of this guard took " + timeout.toMillis() + " ms; shorten their work";
+                throw GuardException.nothingWritten(resource, why, null);
+            }
+        } catch (InterruptedException interrupted) {
+            throw GuardException.unchecked(resource, term, interrupted);
+        }
+    }
+
+    private <T extends @Nullable Object> T attempt(Term term, Preparation<K, V, T> preparation, Deadline deadline)
+            throws KafkaFailure {
+        if (closed) {
+            throw new IllegalStateException("the guard of " + resource + " is closed: build another one");
+        }
+        ResourceState state = transactions.admit(term, deadline);
+        KafkaDraft<K, V> draft = drafts.get();
+        Prepared<T> prepared;
+        try {
+            prepared = nestedWrites.<Prepared<T>, Exception>run(term.token(), () -> preparation.run(state, draft));
+        } catch (Exception failed) {
+            throw GuardException.unchecked(resource, term, failed);
+        } finally {
+            draft.end();
+        }
+        // Slow work must not use up the time for its transaction.
+        transactions.commit(term, draft, prepared.operations(), Deadline.after(timeout));
+        return prepared.result();
+    }
+
+    /** Closes the producer. If a write is under way, this returns at once, and that write closes it when it ends. */
+    @Override
+    public void close() {
+        closed = true;
+        endSessionIfClosed();
+    }
+
+    private void endSessionIfClosed() {
+        if (closed && !turn.isHeldByCurrentThread() && turn.tryLock()) {
+            try {
+                transactions.endSession();
+            } finally {
+                turn.unlock();
+            }
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.mandate.guard.kafka;
+
+import static io.mandate.guard.kafka.Resource.term;
+import static io.mandate.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.StaleTokenException;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@Tag("servers")
+@ExtendWith(Cluster.Shared.class)
+class FenceTopicTest {
+    private final Cluster cluster;
+    private final Resource resource;
+
+    FenceTopicTest(Cluster cluster) {
+        this.cluster = cluster;
+        this.resource = new Resource(cluster);
+    }
+
+    @AfterEach
+    void closeGuards() {
+        resource.close();
+    }
+
+    private KafkaGuardBuilder<String, String> withOwnTopic() {
+        return resource.builder().fenceTopic(resource.name);
+    }
+
+    @Test
+    void aTopicThatDeletesOldRecordsIsRefused() {
+        cluster.createTopic(resource.name, Map.of("cleanup.policy", "compact,delete"));
+        KafkaGuard<String, String> guard = resource.open(withOwnTopic());
+
+        assertThatThrownBy(guard::createTopic).hasMessageContaining("cleanup.policy=compact,delete: set it to compact");
+        assertThatThrownBy(() -> guard.fence(term(1))).hasMessageContaining("could lose a fence");
+    }
+
+    @Test
+    void aMissingTopicIsNotCreatedByAWrite() {
+        KafkaGuard<String, String> guard = resource.open(withOwnTopic().operationTimeout(Duration.ofMillis(300)));
+
+        assertThatThrownBy(() -> guard.fence(term(1)))
+                .isExactlyInstanceOf(GuardException.class)
+                .hasMessageContainingAll("nothing was written", "300 ms", "createTopic()");
+        assertThat(Cluster.await(cluster.admin.listTopics().names())).doesNotContain(resource.name);
+    }
+
+    @Test
+    void theFenceStaysWhenPartitionsAreAdded() {
+        KafkaGuard<String, String> guard = resource.open(withOwnTopic());
+        guard.createTopic();
+        guard.createTopic();
+        guard.fence(term(2));
+
+        Cluster.await(cluster.admin
+                .createPartitions(Map.of(resource.name, NewPartitions.increaseTo(7)))
+                .all());
+
+        assertThatThrownBy(() -> resource.open(withOwnTopic()).fence(term(1))).isInstanceOf(StaleTokenException.class);
+    }
+
+    @Test
+    void onlyTheLatestOperationsAreKeptAndTheOthersGetTombstones() {
+        KafkaGuard<String, String> guard = resource.open(resource.builder().operationsKept(2));
+        for (String id : new String[] {"a", "b", "c"}) {
+            guard.once(term(1), id, resource.sending(id));
+        }
+
+        KafkaGuard<String, String> next = resource.open();
+        assertThat(next.once(term(2), "b", resource.sending("b again"))).isEqualTo("b");
+        assertThat(next.once(term(2), "a", resource.sending("a again"))).isEqualTo("a again");
+        assertThat(cluster.committed(Cluster.FENCES, resource.name + "\ta")).containsExactly("a", null, "a again");
+    }
+
+    @Test
+    void anUnreadableFenceRefusesAllUntilATombstoneResetsIt() {
+        KafkaGuard<String, String> guard = resource.open();
+        overwriteFence("mandate-fence 2");
+        assertThatThrownBy(() -> guard.fence(term(9))).hasMessageContainingAll(resource.name, "cannot be read");
+
+        overwriteFence(null);
+        guard.update(term(1), resource.sending("one"));
+
+        assertThat(resource.entries()).containsExactly("one");
+    }
+
+    private void overwriteFence(@Nullable String value) {
+        try (KafkaProducer<String, String> operator = cluster.initialised("operator")) {
+            operator.beginTransaction();
+            operator.send(new ProducerRecord<>(Cluster.FENCES, resource.name, value));
+            operator.commitTransaction();
+        }
+        assertThat(cluster.committed(Cluster.FENCES, resource.name)).last().isEqualTo(value);
+    }
+
+    @Test
+    void aWriteWithinTheWorkOfAnotherAndOneAfterCloseAreRefused() {
+        KafkaGuard<String, String> guard = resource.open();
+
+        assertThatThrownBy(() -> guard.runOnce(term(1), "7", draft -> guard.fence(term(2))))
+                .hasMessageContaining("within the work");
+        assertThatThrownBy(() ->
+                        guard.runOnce(term(1), "7", draft -> resource.open().fence(term(1))))
+                .hasMessageContaining("within the work");
+        guard.close();
+        assertThatThrownBy(() -> guard.fence(term(1))).hasMessageContaining("is closed");
+    }
+
+    @Test
+    @Tag("long")
+    void theFenceAndTheOperationsOutliveCompactionAndAnAbortedFence() {
+        cluster.createTopic(
+                resource.name,
+                Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0"));
+        KafkaGuard<String, String> guard = resource.open(withOwnTopic());
+        guard.once(term(1), "7", resource.sending("one"));
+        guard.fence(term(2));
+        Interleaving dying = new Interleaving().before("commitTransaction", () -> {
+            throw new AssertionError("dies");
+        });
+        assertThatThrownBy(() -> resource.open(withOwnTopic(), dying).fence(term(3)))
+                .hasMessage("dies");
+
+        try (KafkaGuard<String, String> other = withOwnTopic().resource("other").build()) {
+            eventually("only one fence is left", () -> {
+                other.fence(term(1));
+                return cluster.read(resource.name, resource.name, "read_uncommitted")
+                                .size()
+                        == 1;
+            });
+        }
+
+        assertThatThrownBy(() -> resource.open(withOwnTopic()).fence(term(1))).isInstanceOf(StaleTokenException.class);
+        assertThat(resource.open(withOwnTopic()).once(term(2), "7", resource.sending("again")))
+                .isEqualTo("one");
+    }
+}

@@ -1,0 +1,28 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import com.mongodb.client.MongoClient;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.store.mongodb.MongoOptions;
+import io.mandate.store.mongodb.MongoStore;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/** The store on the application's client of MongoDB. A class of its own, because driver and adapter are optional. */
+final class ApplicationMongoStore {
+    private ApplicationMongoStore() {}
+
+    static LeaseStore open(ConfigurableListableBeanFactory beans, String database, StoreProperties properties) {
+        MongoOptions options = new MongoOptions(database, properties.mongodb().collection(), properties.timeout());
+        MongoClient client = beans.getBeanProvider(MongoClient.class).getIfUnique();
+        if (client == null) {
+            throw new MandateConfigurationException(
+                    "mandate.store.mongodb.database is set, and there is no single or primary MongoClient of the"
+                            + " synchronous driver.",
+                    "Define one, or set mandate.store.url to the address of the replica set instead.");
+        }
+        for (String name : beans.getBeanNamesForType(MongoClient.class, false, false)) {
+            beans.registerDependentBean(name, "mandateStore"); // so that it is closed later
+        }
+        return MongoStore.on(client, options);
+    }
+}

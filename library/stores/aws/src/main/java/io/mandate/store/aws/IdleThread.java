@@ -1,0 +1,23 @@
+package io.mandate.store.aws;
+
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** One thread for calls that block, which ends when there is nothing to do. */
+final class IdleThread {
+    private static final long IDLE_SECONDS_MAX = 10;
+
+    private IdleThread() {}
+
+    static ThreadPoolExecutor named(String name, int waitingMax) {
+        ThreadPoolExecutor thread = new ThreadPoolExecutor(
+                1, 1, IDLE_SECONDS_MAX, TimeUnit.SECONDS, new ArrayBlockingQueue<>(waitingMax), task -> {
+                    Thread created = new Thread(task, name);
+                    created.setDaemon(true);
+                    return created;
+                });
+        thread.allowCoreThreadTimeOut(true);
+        return thread;
+    }
+}

@@ -1,0 +1,186 @@
+package io.mandate.store.aws;
+
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.store.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.utils.IoUtils;
+
+/**
+ * Credentials that are renewed beside the requests. The SDK's providers renew them within a request, some minutes
+ * before they expire: while STS is slow, no lease would be renewed, although the credentials are still good. Here the
+ * provider is asked on a thread of its own, once a second while there are requests, and mostly answers from its cache.
+ * Thread-safe.
+ */
+public final class RenewedCredentials implements AwsCredentialsProvider, AutoCloseable {
+    static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Enough for a cache or a file: so the first request after a quiet hour has the keys of now. */
+    private static final Duration GLANCE = Duration.ofMillis(20);
+
+    /** For a request that has no usable credentials. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
+
+    private static final Logger LOG = LoggerFactory.getLogger(RenewedCredentials.class);
+
+    private final Supplier<CredentialSource> find;
+    private final LongSupplier nanoTime;
+    private final ThreadPoolExecutor thread = IdleThread.named("mandate-aws-credentials", 2);
+
+    /**
+     * The source that has given credentials. It stays, so that a file which is empty while it is rewritten leads to no
+     * other identity. Confined to the thread, as are the next two fields.
+     */
+    private @Nullable CredentialSource source;
+
+    private @Nullable AwsCredentialsProvider provider;
+    private boolean failing;
+    private volatile String sourceName = "the settings of this process";
+    private volatile @Nullable AwsCredentials present;
+    private volatile boolean refused;
+    private @Nullable CompletableFuture<AwsCredentials> latest;
+    private long askedNanos;
+    private long refusedNanos;
+
+    RenewedCredentials(Supplier<CredentialSource> find, LongSupplier nanoTime) {
+        this.find = find;
+        this.nanoTime = nanoTime;
+        this.refusedNanos = nanoTime.getAsLong() - PAUSE_NANOS;
+    }
+
+    /** Of the first source that is configured for this process, and of no other. Asks nobody yet. */
+    public static RenewedCredentials ofThisProcess() {
+        return new RenewedCredentials(CredentialSource::ofThisProcess, System::nanoTime);
+    }
+
+    /**
+     * Waits only if there are none, or if they have expired or were refused.
+     *
+     * @throws StoreException if there are none to be had; it names the source
+     */
+    @Override
+    public AwsCredentials resolveCredentials() {
+        AwsCredentials known = present;
+        boolean usable = known != null && !refused && !hasExpired(known);
+        CompletableFuture<AwsCredentials> renewal;
+        boolean begun;
+        synchronized (this) {
+            renewal = latest;
+            long nowNanos = nanoTime.getAsLong();
+            begun = renewal == null || (renewal.isDone() && (refused || nowNanos - askedNanos >= PAUSE_NANOS));
+            if (renewal == null || begun) {
+                askedNanos = nowNanos;
+                renewal = CompletableFuture.supplyAsync(this::fetch, thread);
+                latest = renewal;
+            }
+        }
+        if (known == null || !usable) {
+            return await(renewal, WAIT_MAX);
+        }
+        try {
+            return begun ? await(renewal, GLANCE) : known;
+        } catch (StoreException notYet) {
+            return known;
+        }
+    }
+
+    private static boolean hasExpired(AwsCredentials credentials) {
+        return credentials.expirationTime().filter(Instant.now()::isAfter).isPresent();
+    }
+
+    private AwsCredentials await(CompletableFuture<AwsCredentials> renewal, Duration limit) {
+        try {
+            return renewal.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failed) {
+            Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+            throw new StoreException(Causes.describe(cause), cause);
+        } catch (TimeoutException late) {
+            throw new StoreException(none() + " within " + limit.toMillis() + " ms; see whether it answers", late);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new StoreException(none() + ", because the thread was interrupted", interrupted);
+        }
+    }
+
+    private String none() {
+        return "no credentials for AWS came from " + sourceName;
+    }
+
+    private AwsCredentials fetch() {
+        boolean afterRefusal = refused;
+        String remedy = "correct the files of the AWS command line";
+        try {
+            if (afterRefusal) {
+                forgetProvider();
+            }
+            CredentialSource asked = source == null ? find.get() : source;
+            sourceName = asked.name();
+            remedy = asked.remedy();
+            if (provider == null) {
+                provider = asked.newProvider().get();
+            }
+            AwsCredentials fetched = provider.resolveCredentials();
+            source = asked;
+            present = fetched;
+            failing = false;
+            return fetched;
+        } catch (RuntimeException | LinkageError failed) {
+            // Providers remember some failures for ever, such as a missing file.
+            forgetProvider();
+            String message = none() + " (" + AwsFailures.gist(failed) + "); " + remedy;
+            if (present != null && !failing) {
+                LOG.warn("credentials-not-renewed: {}", message);
+            }
+            failing = true;
+            throw new StoreException(message, failed);
+        } finally {
+            if (afterRefusal) {
+                refused = false;
+            }
+        }
+    }
+
+    private void forgetProvider() {
+        if (provider != null) {
+            IoUtils.closeIfCloseableV2(provider, null);
+            provider = null;
+        }
+    }
+
+    /** The service takes them no more, whatever their expiry says: the provider is replaced, with its cache. */
+    synchronized void refused() {
+        long nowNanos = nanoTime.getAsLong();
+        if (nowNanos - refusedNanos >= PAUSE_NANOS) {
+            refusedNanos = nowNanos;
+            refused = true;
+        }
+    }
+
+    /** The source for which requests wait; empty if they do not. */
+    synchronized String awaited() {
+        AwsCredentials known = present;
+        boolean needed = known == null || refused || hasExpired(known);
+        return needed && latest != null && !latest.isDone() ? sourceName : "";
+    }
+
+    @Override
+    public synchronized void close() {
+        if (!thread.isShutdown()) {
+            thread.execute(this::forgetProvider);
+            thread.shutdown();
+        }
+    }
+}

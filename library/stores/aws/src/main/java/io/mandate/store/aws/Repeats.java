@@ -1,0 +1,70 @@
+package io.mandate.store.aws;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.Crc32MismatchException;
+
+/**
+ * Which requests are sent again. The SDK's own repeats are off: it would repeat a write that may have taken effect, and
+ * its pauses outlast a request's timeout, so that a throttled request would look like one without an answer.
+ */
+public final class Repeats {
+    static final int ATTEMPTS_MAX = 4;
+
+    private static final long PAUSE_MILLIS_FIRST = 25;
+
+    private static final Set<String> OF_CREDENTIALS = Set.of(
+            "UnrecognizedClientException",
+            "InvalidSignatureException",
+            "MissingAuthenticationTokenException",
+            "ExpiredTokenException",
+            "InvalidAccessKeyId",
+            "SignatureDoesNotMatch",
+            "ExpiredToken",
+            "InvalidToken",
+            "InvalidTokenId",
+            "TokenRefreshRequired",
+            "RequestTimeTooSkewed");
+
+    private Repeats() {}
+
+    /** The code of an error that the service has answered; empty if there is no answer. */
+    public static String code(Throwable failure) {
+        return failure instanceof AwsServiceException refused && refused.awsErrorDetails() != null
+                ? String.valueOf(refused.awsErrorDetails().errorCode())
+                : "";
+    }
+
+    static boolean refusesCredentials(Throwable failure) {
+        return OF_CREDENTIALS.contains(code(failure));
+    }
+
+    /** Only if the service has turned it away unseen. A status from 500 on, such as S3's SlowDown, does not say so. */
+    static boolean ofWrite(Throwable failure) {
+        return failure instanceof AwsServiceException refused
+                && refused.statusCode() < 500
+                && (refused.isThrottlingException() || refusesCredentials(failure));
+    }
+
+    static boolean ofRead(Throwable failure) {
+        return ofWrite(failure)
+                || (failure instanceof AwsServiceException refused && refused.statusCode() >= 500)
+                || isOfNetwork(failure);
+    }
+
+    static boolean isOfNetwork(Throwable failure) {
+        return failure instanceof Crc32MismatchException
+                || failure instanceof IOException
+                || failure.getCause() instanceof IOException
+                || failure.getCause() instanceof UncheckedIOException;
+    }
+
+    /** Random, and up to 25, 50 and from then on 100 ms. */
+    public static long pauseMillis(int attempts) {
+        long millisMax = PAUSE_MILLIS_FIRST << (Math.min(attempts, ATTEMPTS_MAX - 1) - 1);
+        return ThreadLocalRandom.current().nextLong(millisMax / 2, millisMax + 1);
+    }
+}

@@ -1,0 +1,80 @@
+package io.mandate.store.consul;
+
+import io.mandate.election.spi.retry.LogText;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether the records are in the scope that the options name, or in that of the token. Thread-safe.
+ *
+ * <p>Earlier releases keep them in that of the token whatever the options say. A client that left them would lead
+ * beside those who still use them, with fencing tokens that begin anew. So it stays there if it finds records, unless
+ * the named scope has a mark. A client sets that mark before it uses the named scope, so that records which others
+ * create later in the scope of the token do not draw it there.
+ */
+final class RecordsPlace {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordsPlace.class);
+
+    private final String store;
+    private final Transactions transactions;
+    private final Scope named;
+    private final String mark;
+
+    /** The first request of each client writes one of these few, short records. */
+    private final String probes;
+
+    private @Nullable CompletableFuture<Scope> scope;
+
+    /** @param store its name in messages */
+    RecordsPlace(String store, ConsulOptions options, Transactions transactions) {
+        this.store = store;
+        this.transactions = transactions;
+        this.named = new Scope(options.namespace(), options.partition());
+        this.mark = options.root() + "/in-use";
+        this.probes = options.root() + "/probe/";
+    }
+
+    /** The same once it is known. It is looked for again after a failure only. */
+    synchronized CompletableFuture<Scope> scope() {
+        if (scope == null || scope.isCompletedExceptionally()) {
+            scope = named.equals(Scope.OF_TOKEN) ? CompletableFuture.completedFuture(named) : find();
+        }
+        return scope;
+    }
+
+    private CompletableFuture<Scope> find() {
+        return transactions
+                .readVisible(List.of(named.getTree(mark), Scope.OF_TOKEN.getTree(probes)))
+                .thenCompose(found -> {
+                    if (found.stream().anyMatch(entry -> entry.key().equals(mark))) {
+                        return CompletableFuture.completedFuture(named);
+                    }
+                    return found.isEmpty() ? useNamed() : stayUnlessSame(found);
+                });
+    }
+
+    /** The scopes are one if the token is of the named one, or if this edition has no others. */
+    private CompletableFuture<Scope> stayUnlessSame(List<KvEntry> ofToken) {
+        return transactions.readVisible(List.of(named.getTree(probes))).thenCompose(ofNamed -> {
+            if (!Collections.disjoint(ofToken, ofNamed)) {
+                return useNamed();
+            }
+            LOG.warn(
+                    "records-outside-namespace store=\"{}\" cause=\"the namespace of the token, or the default one,"
+                            + " has records, which are used so that fencing tokens go on\" remedy=\"if they are of"
+                            + " other elections, stop all candidates and run: consul kv put{} {}\"",
+                    LogText.escaped(store),
+                    named.flags(),
+                    mark);
+            return CompletableFuture.completedFuture(Scope.OF_TOKEN);
+        });
+    }
+
+    private CompletableFuture<Scope> useNamed() {
+        return transactions.write(true, named.operation("set", mark, "")).thenApply(written -> named);
+    }
+}

@@ -1,0 +1,98 @@
+package io.mandate.store.consul;
+
+import io.mandate.election.store.StoreException;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Sends operations to {@code /v1/txn}, and says why they have failed. Thread-safe. */
+final class Transactions {
+    private static final int OK = 200;
+    private static final int FORBIDDEN = 403;
+    private static final int CONFLICT = 409;
+    private static final int SERVER_ERROR = 500;
+    private static final int SHOWN_CHARS_MAX = 200;
+
+    private final String store;
+    private final String root;
+    private final ConsulClient client;
+
+    /** @param store its name in messages */
+    Transactions(String store, String root, ConsulClient client) {
+        this.store = store;
+        this.root = root;
+        this.client = client;
+    }
+
+    /** Fails if Consul says that it has hidden keys: a lease that is held would seem free. */
+    CompletableFuture<List<KvEntry>> read(boolean forLease, List<String> operations) {
+        return current(forLease, operations).thenApply(answer -> {
+            if (answer.headers().allValues("X-Consul-Results-Filtered-By-ACLs").contains("true")) {
+                throw new StoreException(store + " has hidden records from this client: " + forThePolicy());
+            }
+            return entries("read", answer);
+        });
+    }
+
+    /** Without the keys that the token may not read. Waits for no requests but those for leases. */
+    CompletableFuture<List<KvEntry>> readVisible(List<String> operations) {
+        return current(true, operations).thenApply(answer -> entries("read", answer));
+    }
+
+    private CompletableFuture<HttpResponse<String>> current(boolean forLease, List<String> operations) {
+        return client.ask(forLease, "PUT", "/v1/txn?consistent", "[" + String.join(",", operations) + "]")
+                .thenApply(answer -> {
+                    if (answer.headers()
+                            .allValues("X-Consul-Effective-Consistency")
+                            .contains("stale")) {
+                        throw new StoreException(store + " has answered a consistent read with a stale one: see"
+                                + " whether a proxy changes the query of /v1/txn");
+                    }
+                    return answer;
+                });
+    }
+
+    /** The new version of the key; empty if the operation has expected another one. */
+    CompletableFuture<Optional<String>> write(boolean forLease, String operation) {
+        return client.ask(forLease, "PUT", "/v1/txn?", "[" + operation + "]").thenApply(answer -> {
+            if (answer.statusCode() == CONFLICT && answer.body().contains("index is stale")) {
+                return Optional.empty();
+            }
+            return Optional.of(entries("write", answer).get(0).modifyIndex());
+        });
+    }
+
+    private String forThePolicy() {
+        return "give this client an ACL token with the policy that this creates: consul acl policy create"
+                + " -name mandate -rules 'key_prefix \"" + root + "/\" { policy = \"write\" }'";
+    }
+
+    private List<KvEntry> entries(String request, HttpResponse<String> answer) {
+        if (answer.statusCode() != OK) {
+            throw failure(request, answer);
+        }
+        try {
+            return KvEntry.parse(answer.body());
+        } catch (IllegalArgumentException foreign) {
+            // A proxy may answer with a page of its own.
+            StoreException failed = failure(request, answer);
+            failed.addSuppressed(foreign);
+            throw failed;
+        }
+    }
+
+    private StoreException failure(String request, HttpResponse<String> answer) {
+        String text = answer.body().replaceAll("\\s+", " ");
+        String remedy;
+        if (answer.statusCode() == FORBIDDEN || text.contains("Permission denied")) {
+            remedy = forThePolicy();
+        } else if (answer.statusCode() >= SERVER_ERROR) {
+            remedy = "see whether most of its servers run";
+        } else {
+            remedy = "see whether this is the address of its HTTP API";
+        }
+        return new StoreException(store + " did not " + request + " records (" + answer.statusCode() + " "
+                + text.substring(0, Math.min(text.length(), SHOWN_CHARS_MAX)) + "): " + remedy);
+    }
+}

@@ -1,0 +1,73 @@
+package io.mandate.store.etcd;
+
+import io.grpc.Status;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What the failures of etcd and Mandate mean. Their codes are too coarse, so all clients go by their texts too. */
+final class Refusals {
+    /** After these, either the outcome of the request is unknown, or another attempt may succeed. */
+    private static final Set<Status.Code> WORTH_REPEATING = Set.of(
+            Status.Code.UNAVAILABLE,
+            Status.Code.DEADLINE_EXCEEDED,
+            Status.Code.CANCELLED,
+            Status.Code.UNKNOWN,
+            Status.Code.INTERNAL,
+            Status.Code.ABORTED,
+            Status.Code.RESOURCE_EXHAUSTED);
+
+    /** It lasts until an operator ends it. etcd may have carried out the write that finds the database full. */
+    private static final String NO_SPACE = "database space exceeded";
+
+    private static final String TOO_MANY_OPERATIONS = "etcdserver: too many operations in txn request";
+
+    private Refusals() {}
+
+    /** Whether a later attempt, or another member, may succeed. */
+    static boolean isWorthRepeating(Status status) {
+        if (says(status, NO_SPACE) || isTooLarge(status)) {
+            return false;
+        }
+        // A member that was removed and added again is a learner at the same address. One that has just joined is not
+        // capable until it knows the version of the cluster.
+        return WORTH_REPEATING.contains(status.getCode())
+                || says(status, "etcdserver: rpc not supported for learner", "etcdserver: not capable");
+    }
+
+    /** Whether a request or its answer has more bytes or operations than one side accepts. */
+    static boolean isTooLarge(Status status) {
+        return says(
+                status,
+                TOO_MANY_OPERATIONS,
+                "etcdserver: request is too large",
+                "grpc: received message larger than max",
+                "gRPC message exceeds maximum size",
+                "mandate: the answer would be larger than");
+    }
+
+    /** What to do, after a blank; empty if the store's own words are all that is known. */
+    static String remedy(Status status) {
+        if (says(status, NO_SPACE)) {
+            return " (delete keys, compact and defragment it, or raise its --quota-backend-bytes; then run"
+                    + " 'etcdctl alarm disarm')";
+        }
+        if (says(status, TOO_MANY_OPERATIONS)) {
+            return " (change fewer keys at once, or raise its --max-txn-ops)";
+        }
+        if (isTooLarge(status)) {
+            return " (write or list less at once: its --max-request-bytes bounds a request, and this client accepts"
+                    + " answers of " + EtcdStore.RESPONSE_BYTES_MAX + " bytes)";
+        }
+        if (says(status, "etcdserver: corrupt cluster")) {
+            return " ('etcdctl alarm list' names the member whose data differ: replace it)";
+        }
+        return status.getCode() == Status.Code.PERMISSION_DENIED
+                ? " (an election NAME needs readwrite for the prefixes NAME/ and mandate/history/NAME)"
+                : "";
+    }
+
+    private static boolean says(Status status, String... words) {
+        String text = status.getDescription();
+        return text != null && Stream.of(words).anyMatch(text::contains);
+    }
+}

@@ -1,0 +1,20 @@
+package io.mandate.store.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.ManagedChannel;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HostResolverTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"stack_etcd:2379", "etcd.1:2379", "etcd:2379"})
+    void aChannelTakesEachName(String address) {
+        ManagedChannel channel = Endpoint.parse(address).channelBuilder().build();
+        try {
+            assertThat(channel.authority()).isEqualTo(address);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.mandate.store.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.guard.jdbc.FencedTransaction;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.guard.jdbc.JdbcRow;
+import io.mandate.testkit.GuardConformance;
+import io.mandate.testkit.internal.StoppedTerm;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The guards' suite, and each further statement of {@link JdbcGuard}, on one kind of database. */
+abstract class DialectGuardConformance extends GuardConformance<Connection> {
+    private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+    final String ledger = "ledger_" + NUMBERS.incrementAndGet();
+
+    /** The same throughout a test. */
+    abstract DataSource database();
+
+    /** The columns {@code place} as the key, {@code entry}, {@code fence} and {@code version}. */
+    String ledgerColumns() {
+        return "(place INT NOT NULL PRIMARY KEY, entry VARCHAR(100), fence INT, version INT)";
+    }
+
+    @BeforeEach
+    void createTables() throws SQLException {
+        try (Connection connection = database().getConnection()) {
+            Queries.execute(connection, "CREATE TABLE " + ledger + " " + ledgerColumns());
+        }
+        open().createTables();
+    }
+
+    static Term term(long token) {
+        return StoppedTerm.of("billing", "candidate", token);
+    }
+
+    @Override
+    protected JdbcGuard open() {
+        return JdbcGuard.on(database()).resource(ledger).build();
+    }
+
+    @Override
+    protected void append(Connection connection, String entry) throws SQLException {
+        insert(connection, NUMBERS.incrementAndGet(), entry);
+    }
+
+    private void insert(Connection connection, int place, String entry) throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement(
+                "INSERT INTO " + ledger + " (place, entry, fence, version) VALUES (" + place + ", ?, 0, 0)")) {
+            insert.setString(1, entry);
+            insert.executeUpdate();
+        }
+    }
+
+    @Override
+    protected void provokeCaughtError(Connection connection) {
+        assertThatThrownBy(() -> Queries.execute(connection, "INSERT INTO " + ledger + " (place) VALUES (NULL)"))
+                .isInstanceOf(SQLException.class);
+    }
+
+    @Override
+    protected List<String> entries() throws SQLException {
+        try (Connection connection = database().getConnection()) {
+            return Queries.rows(connection, "SELECT entry FROM " + ledger + " ORDER BY place").stream()
+                    .map(row -> row.get(0))
+                    .toList();
+        }
+    }
+
+    @Test
+    void anEmptyResultIsRememberedAndIdsThatDifferInCaseAreTwo() {
+        assertThat(open().once(term(1), "a", connection -> "")).isEmpty();
+
+        assertThat(open().once(term(1), "a", connection -> "again")).isEmpty();
+        assertThat(open().once(term(1), "A", connection -> "another")).isEqualTo("another");
+    }
+
+    @Test
+    void onlyResultsBeyondTheRetentionAreDeleted() {
+        JdbcGuard guard = JdbcGuard.on(database())
+                .resource(ledger)
+                .retention(Duration.ofHours(1), 2)
+                .build();
+        for (String id : List.of("a", "b", "c")) {
+            guard.once(term(1), id, connection -> "first");
+        }
+
+        assertThat(guard.once(term(1), "b", connection -> "second")).isEqualTo("first");
+        assertThat(guard.once(term(1), "a", connection -> "second")).isEqualTo("second");
+    }
+
+    @Test
+    void aTransactionOfTheCallerIsFencedAndConfirmed() throws SQLException {
+        try (Connection connection = database().getConnection()) {
+            connection.setAutoCommit(false);
+            FencedTransaction fenced = open().enter(term(2), connection);
+            append(connection, "own");
+            fenced.confirm();
+            connection.commit();
+        }
+
+        assertThat(entries()).containsExactly("own");
+        assertThatThrownBy(() -> open().fence(term(1))).isInstanceOf(StaleTokenException.class);
+    }
+
+    @Test
+    void aRowIsWrittenOrRefusedOrMissing() throws SQLException {
+        JdbcRow row = JdbcRow.of(ledger).token("fence").version("version");
+        try (Connection connection = database().getConnection()) {
+            insert(connection, 1, "new");
+
+            assertThat(row.key("place", 1).update(term(2), connection, Map.of("entry", "done")))
+                    .isTrue();
+            assertThat(row.key("place", 2).update(term(2), connection, Map.of("entry", "none")))
+                    .isFalse();
+            assertThatThrownBy(() -> row.key("place", 1).update(term(1), connection, Map.of("entry", "late")))
+                    .isInstanceOf(StaleTokenException.class);
+        }
+        assertThat(entries()).containsExactly("done");
+    }
+}

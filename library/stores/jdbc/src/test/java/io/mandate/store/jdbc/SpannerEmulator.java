@@ -1,0 +1,120 @@
+package io.mandate.store.jdbc;
+
+import static io.mandate.testkit.Eventually.eventually;
+
+import com.google.cloud.spanner.SpannerOptions;
+import io.mandate.fixtures.ExternalTool;
+import io.mandate.testkit.StoreProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+
+/** Spanner's emulator, which ends with this JVM. */
+final class SpannerEmulator {
+    /** Clients that no open connection has, by a setting in which they differ. */
+    private static final Deque<Integer> IDLE_CLIENTS = new ConcurrentLinkedDeque<>();
+
+    private static final AtomicInteger CLIENTS = new AtomicInteger(400);
+
+    private static int databases;
+    private static int port;
+
+    private SpannerEmulator() {}
+
+    /**
+     * Gives each open connection a client of its own. Unlike the service, the emulator drops a transaction without an
+     * abort when the same client begins another one, and connections with the same settings share their client.
+     */
+    static DataSource source(String url) {
+        return Fake.source(() -> {
+            Integer client = Objects.requireNonNullElseGet(IDLE_CLIENTS.poll(), CLIENTS::incrementAndGet);
+            Connection real = DriverManager.getConnection(url + ";maxSessions=" + client);
+            return Fake.connection((self, method, arguments) -> {
+                boolean closes = method.getName().equals("close") && !real.isClosed();
+                try {
+                    return method.invoke(real, arguments);
+                } catch (InvocationTargetException thrown) {
+                    throw thrown.getCause();
+                } finally {
+                    if (closes) {
+                        IDLE_CLIENTS.push(client);
+                    }
+                }
+            });
+        });
+    }
+
+    /** Returns its URL. In plain text, the driver uses no credentials, and looks for none. */
+    static synchronized String newDatabase(boolean googleSql) throws Exception {
+        if (port == 0) {
+            keepTheDriverLocal();
+            port = start();
+        }
+        String url = "jdbc:cloudspanner://127.0.0.1:" + port + "/projects/test/instances/test/databases/db"
+                + databases++ + ";usePlainText=true;numChannels=1";
+        DriverManager.getConnection(
+                        url + ";autoConfigEmulator=true;dialect=" + (googleSql ? "GOOGLE_STANDARD_SQL" : "POSTGRESQL"))
+                .close();
+        return url;
+    }
+
+    /**
+     * Even without credentials and metrics, the client asks Google's metadata server for its region, unless it has the
+     * answer already. It has no setting for that; if the field is gone, this fails before a client exists.
+     */
+    private static void keepTheDriverLocal() throws ReflectiveOperationException {
+        SpannerOptions.useEnvironment(new SpannerOptions.SpannerEnvironment() {
+            @Override
+            public boolean isEnableBuiltInMetrics() {
+                return false;
+            }
+
+            @Override
+            public boolean isEnableGrpcGcpOtelMetrics() {
+                return false;
+            }
+        });
+        Field region =
+                Class.forName("com.google.cloud.spanner.BuiltInMetricsProvider").getDeclaredField("location");
+        region.setAccessible(true);
+        region.set(null, "global");
+    }
+
+    private static int start() throws IOException {
+        int free = StoreProcess.freePort();
+        String program = ExternalTool.SPANNER_EMULATOR.path().toString();
+        StoreProcess emulator = StoreProcess.start(directory -> List.of(program, "--host_port", "127.0.0.1:" + free));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(emulator)));
+        eventually("the emulator listens", () -> {
+            if (!emulator.isAlive()) {
+                throw new AssertionError("the emulator has ended: " + Files.readString(emulator.log()));
+            }
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), free)) {
+                return socket.isConnected();
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
+        return free;
+    }
+
+    private static void end(StoreProcess emulator) {
+        try {
+            emulator.close();
+        } catch (IOException left) {
+            throw new UncheckedIOException(left);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.mandate.store.kubernetes;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** As {@link CompletableFuture#orTimeout}, with an end that can be postponed. Thread-safe. */
+final class Deadline {
+    private final CompletableFuture<?> answer;
+    private long endNanos;
+    private CompletableFuture<Boolean> timer;
+
+    Deadline(CompletableFuture<?> answer, Duration limit) {
+        this.answer = answer;
+        this.endNanos = System.nanoTime() + limit.toNanos();
+        this.timer = timer(answer, endNanos);
+    }
+
+    synchronized void postpone(Duration by) {
+        if (timer.complete(true)) {
+            endNanos += by.toNanos();
+            timer = timer(answer, endNanos);
+        }
+    }
+
+    /** Completing it stops it. */
+    private static CompletableFuture<Boolean> timer(CompletableFuture<?> answer, long endNanos) {
+        CompletableFuture<Boolean> timer = new CompletableFuture<>();
+        timer.orTimeout(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .exceptionally(answer::completeExceptionally);
+        answer.whenComplete((value, failure) -> timer.complete(true));
+        return timer;
+    }
+}

@@ -1,0 +1,76 @@
+package io.mandate.store.kubernetes;
+
+import io.mandate.store.support.Json;
+import io.mandate.text.TextFile;
+import io.mandate.tls.PemFiles;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster or the user of a context, and the files that it names. Confined to one thread at a time. */
+final class KubeconfigEntry {
+    private final Kubectl kubectl;
+    private final String list;
+    private final String name;
+    private final Json settings;
+    private @Nullable Path directory;
+
+    /**
+     * @param view with one entry of the kind at most
+     * @param kind {@code cluster} or {@code user}
+     */
+    KubeconfigEntry(Kubectl kubectl, Json view, String kind) {
+        this.kubectl = kubectl;
+        this.list = kind + "s";
+        this.name = view.text(list, "0", "name");
+        this.settings = view.get(list, "0", kind);
+    }
+
+    Json settings() {
+        return settings;
+    }
+
+    boolean has(String setting) {
+        return settings.get(setting) != Json.ABSENT;
+    }
+
+    /** Whether it has a setting as a file or as data. */
+    boolean hasPem(String setting) {
+        return has(setting) || has(setting + "-data");
+    }
+
+    /** A relative path begins at the kubeconfig that has this entry. */
+    Path file(String path) {
+        Path file = Path.of(path);
+        if (file.isAbsolute()) {
+            return file;
+        }
+        if (directory == null) {
+            directory = kubectl.directoryOf(list, name);
+        }
+        return directory.resolve(file).normalize();
+    }
+
+    /**
+     * The present text of a setting's file, or else its data; empty if it has neither.
+     *
+     * @throws IllegalArgumentException if it cannot be read
+     */
+    String pem(String setting) {
+        String data = setting + "-data";
+        if (!has(setting)) {
+            return TextFile.of(data, Base64.getDecoder().decode(settings.text(data)))
+                    .lenientText();
+        }
+        if (has(data)) {
+            throw new IllegalStateException(
+                    "the kubeconfig has both " + setting + " and " + data + ": remove one of them");
+        }
+        Path file = file(settings.text(setting));
+        String text = PemFiles.read(file, content -> content);
+        if (text.isEmpty()) {
+            throw new IllegalArgumentException(file + ", the kubeconfig's " + setting + ", is empty");
+        }
+        return text;
+    }
+}

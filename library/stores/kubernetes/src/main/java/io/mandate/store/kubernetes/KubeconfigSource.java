@@ -1,0 +1,82 @@
+package io.mandate.store.kubernetes;
+
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.store.support.RenewedCredential.Issued;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The credentials of a context, also after a login has written others into the kubeconfig. It stays with the context
+ * and the server that it began with: an election must not follow kubectl to another cluster. Thread-safe.
+ */
+final class KubeconfigSource implements Supplier<Issued<Access>> {
+    private static final Logger LOG = LoggerFactory.getLogger(KubeconfigSource.class);
+
+    private final Kubectl kubectl;
+    private final TlsContexts contexts = new TlsContexts();
+    private List<String> contents;
+    private List<String> ignored = List.of();
+    private Kubeconfig config;
+
+    private KubeconfigSource(Kubectl kubectl, String context) {
+        this.kubectl = kubectl;
+        this.contents = kubectl.contents();
+        this.config = new Kubeconfig(kubectl, kubectl.view(context));
+    }
+
+    /**
+     * Waits for kubectl, and for the plugin if there is one.
+     *
+     * @param context empty for the present one
+     * @param pod has the namespace if the context has none
+     * @throws IllegalStateException if the kubeconfig cannot be used
+     */
+    static KubernetesOptions options(Kubectl kubectl, String context, Pod pod) {
+        try {
+            return new KubeconfigSource(kubectl, context).open(pod);
+        } catch (IllegalArgumentException unusable) {
+            throw new IllegalStateException("the kubeconfig cannot be used: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    private KubernetesOptions open(Pod pod) {
+        String namespace = config.namespace().isEmpty() ? pod.namespace().orElse("default") : config.namespace();
+        KubernetesOptions plain = KubernetesOptions.of(config.server(), namespace);
+        // What is wrong in the files is said at once.
+        if (config.runsPlugin()) {
+            Certificates.of(config.authority(), "", "");
+        } else {
+            config.issue(contexts);
+        }
+        return Login.into(plain, this, config.runsPlugin());
+    }
+
+    @Override
+    public synchronized Issued<Access> get() {
+        List<String> present = kubectl.contents();
+        // A file that was only meant for the start may have been removed.
+        if (!present.isEmpty() && !present.equals(contents)) {
+            try {
+                config = reread();
+                contents = present;
+            } catch (IllegalStateException unusable) {
+                if (!present.equals(ignored)) {
+                    LOG.warn("kubeconfig-ignored cause=\"{}\"", LogText.escaped(unusable.getMessage()));
+                }
+                ignored = present;
+            }
+        }
+        return config.issue(contexts);
+    }
+
+    private Kubeconfig reread() {
+        Kubeconfig changed = new Kubeconfig(kubectl, kubectl.view(config.context()));
+        if (!changed.server().equals(config.server())) {
+            throw new IllegalStateException("the context '" + config.context() + "' now has the server "
+                    + changed.server() + ", not " + config.server() + ": open the store again to use it");
+        }
+        return changed;
+    }
+}

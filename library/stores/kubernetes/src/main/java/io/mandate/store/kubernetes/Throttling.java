@@ -1,0 +1,64 @@
+package io.mandate.store.kubernetes;
+
+import java.net.http.HttpHeaders;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * When one request is sent again after the status 429. Confined to one thread at a time.
+ *
+ * <p>A server asks for a second or more, which is all of the default timeout. So up to {@value #ADDED_MILLIS_MAX} ms of
+ * such pauses are added to the timeout. A request for a lease cannot wait, because the lease runs out meanwhile: if the
+ * pause does not fit, it is sent once more when half of its remaining time has passed.
+ */
+final class Throttling {
+    private static final long ADDED_MILLIS_MAX = 3_000;
+
+    /** For a server that asks for no pause at all. */
+    private static final long PAUSE_MILLIS_MIN = 100;
+
+    /** @param isAdded whether it prolongs the timeout */
+    record Pause(long millis, boolean isAdded) {}
+
+    private final boolean forLease;
+    private final LongSupplier nanoTime;
+    private final long endNanos;
+    private long addedMillis;
+    private boolean wasEarly;
+
+    Throttling(boolean forLease, Duration timeout) {
+        this(forLease, timeout, System::nanoTime);
+    }
+
+    Throttling(boolean forLease, Duration timeout, LongSupplier nanoTime) {
+        this.forLease = forLease;
+        this.nanoTime = nanoTime;
+        this.endNanos = nanoTime.getAsLong() + timeout.toNanos();
+    }
+
+    /** Empty if the request is not to be sent again. */
+    Optional<Pause> pause(HttpHeaders answer) {
+        return answer.firstValue("Retry-After")
+                .filter(seconds -> seconds.matches("[0-9]{1,9}"))
+                .map(seconds -> Math.max(PAUSE_MILLIS_MIN, TimeUnit.SECONDS.toMillis(Long.parseLong(seconds))))
+                .flatMap(this::pause);
+    }
+
+    private Optional<Pause> pause(long askedMillis) {
+        if (!forLease && addedMillis + askedMillis <= ADDED_MILLIS_MAX) {
+            addedMillis += askedMillis;
+            return Optional.of(new Pause(askedMillis, true));
+        }
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - nanoTime.getAsLong()) + addedMillis;
+        if (askedMillis + PAUSE_MILLIS_MIN <= leftMillis) {
+            return Optional.of(new Pause(askedMillis, false));
+        }
+        if (forLease && !wasEarly && leftMillis >= PAUSE_MILLIS_MIN) {
+            wasEarly = true;
+            return Optional.of(new Pause(Math.min(askedMillis, leftMillis / 2), false));
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,183 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.ConnectionString;
+import com.mongodb.MongoClientSettings;
+import com.mongodb.MongoCredential;
+import com.mongodb.MongoException;
+import com.mongodb.ReadPreference;
+import com.mongodb.WriteConcern;
+import com.mongodb.spi.dns.DnsClient;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.store.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A connection string of MongoDB, and the login that the environment adds to it. No message has a password. */
+final class Address {
+    static final String EXAMPLE = "mongodb://host1,host2:27017/database?replicaSet=name";
+    static final String USER = "MANDATE_MONGODB_USER";
+    static final String PASSWORD = "MANDATE_MONGODB_PASSWORD";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Address.class);
+    private static final int FILE_BYTES_MAX = 4_096;
+
+    /** By default the driver takes 20 s to notice a silent server, and half a second to ask one again. */
+    private static final long HEARTBEAT_MILLIS = 2_000;
+
+    private static final long HEARTBEAT_MILLIS_MIN = 100;
+    private static final long CONNECT_MILLIS_MIN = 2_000;
+
+    private static final Pattern PARTS =
+            Pattern.compile("(?s)(?<scheme>[^:]*://)(?<login>[^/?]*@)?(?<rest>[^@/?]*(?:/[^@]*)?)");
+    private static final Pattern SECRET_OPTION =
+            Pattern.compile("(?i)([?&;](?:\\w*password|authMechanismProperties)=)[^&]*");
+
+    private final ConnectionString parsed;
+    private final MongoOptions options;
+    private final Map<String, String> environment;
+
+    private Address(ConnectionString parsed, MongoOptions options, Map<String, String> environment) {
+        this.parsed = parsed;
+        this.options = options;
+        this.environment = environment;
+    }
+
+    /** @param dns null for the system's, which is asked at once for the options of {@code mongodb+srv} */
+    static Address parse(String address, Duration timeout, Map<String, String> environment, @Nullable DnsClient dns) {
+        ConnectionString parsed = connectionString(address, dns);
+        String database = parsed.getDatabase();
+        if (database == null) {
+            throw new IllegalArgumentException("the address of MongoDB names no database: write it as " + EXAMPLE);
+        }
+        String collection = Objects.requireNonNullElse(parsed.getCollection(), MongoOptions.COLLECTION_DEFAULT);
+        Address result = new Address(parsed, new MongoOptions(database, collection, timeout), environment);
+        result.nameDoubtfulOptions();
+        return result;
+    }
+
+    private static ConnectionString connectionString(String address, @Nullable DnsClient dns) {
+        Matcher parts = PARTS.matcher(address);
+        if (!parts.matches()) {
+            throw malformed("it has another form, or an @ after the hosts");
+        }
+        String scheme = parts.group("scheme").toLowerCase(Locale.ROOT);
+        String login = Objects.requireNonNullElse(parts.group("login"), "");
+        try {
+            return new ConnectionString(scheme + login + parts.group("rest"), dns);
+        } catch (IllegalArgumentException | UnsupportedOperationException mayQuoteASecret) {
+            String rest = SECRET_OPTION.matcher(parts.group("rest")).replaceAll("$1hidden:hidden");
+            throw malformed(faultOf(scheme + (login.isEmpty() ? "" : "user:hidden@") + rest, dns));
+        } catch (MongoException noAnswer) {
+            throw new StoreException("the DNS records of a mongodb+srv address could not be read: "
+                    + noAnswer.getMessage() + "; correct the name, or list the hosts in a mongodb address");
+        }
+    }
+
+    /** The driver quotes what it refuses, so it is asked again without the secrets. */
+    private static String faultOf(String withoutSecrets, @Nullable DnsClient dns) {
+        try {
+            new ConnectionString(withoutSecrets, dns).getHosts();
+            return "its login is malformed";
+        } catch (IllegalArgumentException | UnsupportedOperationException | MongoException fault) {
+            return Causes.describe(fault);
+        }
+    }
+
+    private static IllegalArgumentException malformed(String why) {
+        return new IllegalArgumentException("the address of MongoDB is wrong (" + why + "): write it as " + EXAMPLE
+                + "; percent-encode : / ? # @ % in a login, or give it in " + USER + " and " + PASSWORD);
+    }
+
+    /** They are not refused, so that a store can have the address of its application. */
+    private void nameDoubtfulOptions() {
+        WriteConcern writes = parsed.getWriteConcern();
+        ReadPreference reads = parsed.getReadPreference();
+        if (writes != null
+                && ((writes.getWObject() != null && !"majority".equals(writes.getWObject()))
+                        || Boolean.FALSE.equals(writes.getJournal()))) {
+            ignored("w, journal", "writes wait for the journals of a majority");
+        }
+        if (reads != null && !reads.equals(ReadPreference.primary())) {
+            ignored("readPreference", "reads are linearizable, on the primary");
+        }
+        if (Boolean.TRUE.equals(parsed.getSslInvalidHostnameAllowed())) {
+            LOG.warn(
+                    "store-not-verified store=\"{}\" cause=\"the address allows a certificate of any host\""
+                            + " remedy=\"remove tlsInsecure and tlsAllowInvalidHostnames\"",
+                    options.store());
+        }
+    }
+
+    private void ignored(String option, String why) {
+        LOG.info("store-option-ignored store=\"{}\" option=\"{}\" cause=\"{}\"", options.store(), option, why);
+    }
+
+    MongoOptions options() {
+        return options;
+    }
+
+    /** Reads the files of the login each time. */
+    MongoClientSettings settings() {
+        long connectMillis = Math.max(CONNECT_MILLIS_MIN, options.timeout().toMillis());
+        MongoClientSettings.Builder settings = MongoClientSettings.builder()
+                .applicationName("mandate")
+                .applyToServerSettings(server -> server.heartbeatFrequency(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)
+                        .minHeartbeatFrequency(HEARTBEAT_MILLIS_MIN, TimeUnit.MILLISECONDS))
+                .applyToSocketSettings(socket -> socket.connectTimeout(connectMillis, TimeUnit.MILLISECONDS))
+                .applyConnectionString(parsed)
+                // The library repeats what is worth it, and renewals first.
+                .retryWrites(false);
+        String user = variable(USER);
+        String password = variable(PASSWORD);
+        if (parsed.getCredential() == null && !(user.isEmpty() && password.isEmpty())) {
+            if (user.isEmpty() || password.isEmpty()) {
+                throw new IllegalArgumentException("only one of " + USER + " and " + PASSWORD
+                        + " has a value: set both, or name their files in the same variables with _FILE");
+            }
+            settings.credential(MongoCredential.createCredential(user, loginDatabase(), password.toCharArray()));
+        }
+        return settings.build();
+    }
+
+    /** The driver keeps {@code authSource} only with a user. That of Atlas is in a DNS record, and is {@code admin}. */
+    private String loginDatabase() {
+        Matcher source = Pattern.compile("(?i)[?&;]authSource=([^&;]+)").matcher(parsed.getConnectionString());
+        if (source.find()) {
+            return URLDecoder.decode(source.group(1), StandardCharsets.UTF_8);
+        }
+        return parsed.isSrvProtocol() ? "admin" : options.database();
+    }
+
+    private String variable(String name) {
+        String file = environment.getOrDefault(name + "_FILE", "");
+        if (file.isEmpty()) {
+            return environment.getOrDefault(name, "");
+        }
+        try (InputStream content = Files.newInputStream(Path.of(file))) {
+            byte[] bytes = content.readNBytes(FILE_BYTES_MAX + 1);
+            if (bytes.length > FILE_BYTES_MAX) {
+                throw new IOException("it has more than " + FILE_BYTES_MAX + " bytes");
+            }
+            return new String(bytes, StandardCharsets.UTF_8).replaceFirst("[\r\n]+\\z", "");
+        } catch (IOException unreadable) {
+            throw new IllegalArgumentException(
+                    "the file " + file + " of " + name + "_FILE cannot be read (" + Causes.describe(unreadable)
+                            + "): name one that has only this value",
+                    unreadable);
+        }
+    }
+}

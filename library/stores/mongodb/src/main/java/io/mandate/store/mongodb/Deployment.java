@@ -1,0 +1,63 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.connection.ClusterConnectionMode;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.Document;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Refuses servers that could forget a fencing token, and names those that will not outlive a failure. */
+final class Deployment {
+    private static final Logger LOG = LoggerFactory.getLogger(Deployment.class);
+
+    private Deployment() {}
+
+    /** @throws StoreException if the deployment is unsafe */
+    static void examine(MongoClient client, String store, Duration timeout) {
+        MongoDatabase admin = Majority.database(client, "admin", timeout);
+        Document hello = admin.runCommand(new Document("hello", 1));
+        boolean direct = client.getClusterDescription().getConnectionMode() == ClusterConnectionMode.SINGLE;
+        Document configuration = hello.containsKey("setName") ? configuration(admin) : new Document();
+        for (String weakness : weaknesses(store, hello, configuration, direct)) {
+            LOG.warn("store-may-stop store=\"{}\" cause=\"{}\"", store, LogText.escaped(weakness));
+        }
+    }
+
+    /** Empty if this user may not see it. */
+    private static Document configuration(MongoDatabase admin) {
+        try {
+            return admin.runCommand(new Document("replSetGetConfig", 1)).get("config", new Document());
+        } catch (MongoCommandException hidden) {
+            return new Document();
+        }
+    }
+
+    /** @param direct whether the client keeps to one server */
+    static List<String> weaknesses(String store, Document hello, Document configuration, boolean direct) {
+        if (!hello.containsKey("setName") && !"isdbgrid".equals(hello.get("msg"))) {
+            throw new StoreException("the server of " + store + " is in no replica set, so it has no linearizable"
+                    + " reads: start mongod with --replSet and run rs.initiate(); one member is enough");
+        }
+        if (Boolean.FALSE.equals(configuration.get("writeConcernMajorityJournalDefault"))) {
+            throw new StoreException("the replica set of " + store + " has writeConcernMajorityJournalDefault: false,"
+                    + " so a read can return a token that a crash undoes: set it to true by rs.reconfig()");
+        }
+        List<String> weaknesses = new ArrayList<>();
+        if (!hello.getList("arbiters", String.class, List.of()).isEmpty()) {
+            weaknesses.add("an arbiter acknowledges no writes, so elections may stop while one member with data is"
+                    + " down; replace it by such a member");
+        }
+        if (direct && hello.getList("hosts", String.class, List.of()).size() > 1) {
+            weaknesses.add("the client keeps to one member, and will not find the next primary; add replicaSet="
+                    + hello.getString("setName") + " to the address, without directConnection");
+        }
+        return weaknesses;
+    }
+}

@@ -1,0 +1,67 @@
+package io.mandate.store.mongodb;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The next value of a guarded document's own field: {@code {election, token, version, operations: [{id, result}]}}. The
+ * version grows, so that each write is a change that a majority must confirm. Not thread-safe.
+ */
+final class DocumentStamp {
+    static final String FIELD = "_mandate";
+
+    private final Fence fence;
+    private final long version;
+    /** The oldest first. */
+    private final List<BsonValue> operations;
+
+    private DocumentStamp(Fence fence, long version, List<BsonValue> operations) {
+        this.fence = fence;
+        this.version = version;
+        this.operations = new ArrayList<>(operations);
+    }
+
+    /** Refuses the term as {@link Fence#admit} does, or begins the stamp of its write. */
+    static DocumentStamp admit(String resource, @Nullable BsonDocument document, Term term) {
+        BsonValue field = document == null ? null : document.get(FIELD);
+        if (field == null) {
+            return new DocumentStamp(Fence.NONE.admit(resource, term), 1, List.of());
+        }
+        BsonDocument seen = field.isDocument() ? field.asDocument() : new BsonDocument();
+        return new DocumentStamp(
+                FenceCollection.parse(resource, seen).admit(resource, term),
+                seen.getNumber("version").longValue() + 1,
+                seen.getArray("operations", new BsonArray()));
+    }
+
+    /** Null if the operation was not done, or is forgotten. */
+    @Nullable
+    String result(String operationId) {
+        for (BsonValue operation : operations) {
+            if (operation.asDocument().getString("id").getValue().equals(operationId)) {
+                return operation.asDocument().getString("result").getValue();
+            }
+        }
+        return null;
+    }
+
+    void record(String operationId, String result, int retention) {
+        operations.add(new BsonDocument("id", new BsonString(operationId)).append("result", new BsonString(result)));
+        operations.subList(0, Math.max(0, operations.size() - retention)).clear();
+    }
+
+    BsonDocument encoded() {
+        return new BsonDocument("election", new BsonString(fence.election()))
+                .append("token", new BsonInt64(fence.token()))
+                .append("version", new BsonInt64(version))
+                .append("operations", new BsonArray(operations));
+    }
+}

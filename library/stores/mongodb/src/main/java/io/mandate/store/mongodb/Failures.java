@@ -1,0 +1,104 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.MongoNotPrimaryException;
+import com.mongodb.MongoSecurityException;
+import com.mongodb.MongoSocketException;
+import com.mongodb.MongoTimeoutException;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.spi.retry.Causes;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** What the driver's exceptions mean. The codes are those of the server's {@code error_codes.yml}. */
+final class Failures {
+    static final int NAMESPACE_EXISTS = 48;
+    static final int WRITE_CONFLICT = 112;
+    static final int NO_SUCH_TRANSACTION = 251;
+    static final int DUPLICATE_KEY = 11_000;
+
+    private static final int UNAUTHORIZED = 13;
+
+    /** By {@code killSessions}, among others. */
+    private static final int INTERRUPTED = 11_601;
+
+    /** A bad value, a field that begins with $, a changed _id, a validator, the size, a unique index. */
+    private static final Set<Integer> REFUSED_DOCUMENT = Set.of(2, 52, 66, 121, 10_334, DUPLICATE_KEY);
+
+    /** The driver's words for a server alone, whose own advice does not help, and for a set that was not initiated. */
+    private static final Pattern NO_REPLICA_SET =
+            Pattern.compile("only allowed on a replica set member|servers=\\[\\{[^{}]*type=REPLICA_SET_GHOST[^{}]*}]");
+
+    private static final int CAUSES_MAX = 16;
+
+    private Failures() {}
+
+    /** Whether another login could help. The rights of a user that was dropped end on open connections too. */
+    static boolean isRefusedLogin(Throwable failure) {
+        return causes(failure).anyMatch(cause -> cause instanceof MongoSecurityException || has(cause, UNAUTHORIZED));
+    }
+
+    /** Whether a transaction that failed before its commit may succeed if it runs again; also behind a framework. */
+    static boolean isTransient(Throwable failure) {
+        return !(failure instanceof GuardException)
+                && causes(failure)
+                        .anyMatch(cause -> has(cause, INTERRUPTED)
+                                || (cause instanceof MongoException labelled
+                                        && labelled.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)));
+    }
+
+    /** Only the server's own answer counts: the driver also puts its labels on lost connections. */
+    static boolean provesRollback(RuntimeException ofCommit) {
+        return ofCommit instanceof MongoCommandException answer
+                && answer.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)
+                && !answer.hasErrorLabel(MongoException.UNKNOWN_TRANSACTION_COMMIT_RESULT_LABEL)
+                && !answer.getResponse().containsKey("writeConcernError");
+    }
+
+    /** Other errors of a write, such as an interruption, may be those of a repetition whose first try took effect. */
+    static boolean isRefusedDocument(MongoException ofWrite) {
+        return REFUSED_DOCUMENT.contains(ofWrite.getCode());
+    }
+
+    static boolean has(Throwable failure, int code) {
+        return failure instanceof MongoException coded && coded.getCode() == code;
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
+    }
+
+    /** Why a request has failed, and what to do. */
+    static String reason(Throwable failure, String database, Duration timeout) {
+        if (causes(failure).anyMatch(MongoSecurityException.class::isInstance)) {
+            return "the login was refused; correct the user, the password and authSource";
+        }
+        if (has(failure, UNAUTHORIZED)) {
+            return "it is not authorized; log in as a user with the role readWrite on " + database;
+        }
+        String said = failure instanceof MongoCommandException answer
+                ? answer.getErrorMessage() + " (" + answer.getErrorCodeName() + ")"
+                : Causes.describe(failure);
+        if (causes(failure)
+                .anyMatch(
+                        cause -> NO_REPLICA_SET.matcher(Causes.describe(cause)).find())) {
+            return "the server is no member of a working replica set; start it with --replSet, and run rs.initiate()";
+        }
+        if (failure instanceof TimeoutException || failure instanceof MongoTimeoutException) {
+            return "no answer within " + timeout.toMillis() + " ms; see whether there is a primary that this host"
+                    + " reaches, most members work, and replicaSet is the set's name"
+                    + (failure instanceof MongoException ? " (" + said + ")" : "");
+        }
+        if (failure instanceof MongoNotPrimaryException) {
+            return said + "; if it lasts, name the replicaSet in the address, without directConnection";
+        }
+        return failure instanceof MongoSocketException
+                ? said + "; see whether the server runs, and both use TLS or neither"
+                : said;
+    }
+}

@@ -1,0 +1,83 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/** The three collections of a guard. Thread-safe. */
+final class GuardCollections {
+    private final MongoDatabase database;
+    private final FenceCollection fence;
+    private final OperationCollection operations;
+    private final WriterCollection writers;
+    private volatile boolean created;
+
+    private GuardCollections(
+            MongoDatabase database, FenceCollection fence, OperationCollection operations, WriterCollection writers) {
+        this.database = database;
+        this.fence = fence;
+        this.operations = operations;
+        this.writers = writers;
+    }
+
+    /** @param fences makes the fence of a resource; tests plant faults there */
+    static GuardCollections of(
+            MongoClient client,
+            GuardOptions options,
+            Duration retention,
+            BiFunction<MongoDatabase, String, FenceCollection> fences) {
+        MongoDatabase database = Majority.database(client, options.database(), options.timeout());
+        MongoDatabase inTransactions = Majority.database(client, options.database());
+        MongoDatabase admin = Majority.database(client, "admin", options.timeout());
+        return new GuardCollections(
+                database,
+                fences.apply(inTransactions, options.resource()),
+                new OperationCollection(inTransactions, options.resource(), retention),
+                new WriterCollection(database, admin, options.resource()));
+    }
+
+    /**
+     * Creates what is missing, outside of any transaction. It looks first, because a change of a collection waits for
+     * all its transactions, also for that of a paused leader.
+     */
+    void create() {
+        if (created) {
+            return;
+        }
+        List<String> names = List.of(FenceCollection.NAME, OperationCollection.NAME, WriterCollection.NAME);
+        List<String> present = database.listCollectionNames()
+                .authorizedCollections(true)
+                .filter(Filters.in("name", names))
+                .into(new ArrayList<>());
+        names.stream().filter(name -> !present.contains(name)).forEach(this::create);
+        OperationCollection.createIndex(database);
+        created = true;
+    }
+
+    private void create(String name) {
+        try {
+            database.createCollection(name);
+        } catch (MongoCommandException failure) {
+            if (!Failures.has(failure, Failures.NAMESPACE_EXISTS)) {
+                throw failure;
+            }
+        }
+    }
+
+    FenceCollection fence() {
+        return fence;
+    }
+
+    OperationCollection operations() {
+        return operations;
+    }
+
+    WriterCollection writers() {
+        return writers;
+    }
+}

@@ -1,0 +1,210 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.ClientSessionOptions;
+import com.mongodb.MongoException;
+import com.mongodb.MongoInterruptedException;
+import com.mongodb.MongoOperationTimeoutException;
+import com.mongodb.ReadConcern;
+import com.mongodb.ReadPreference;
+import com.mongodb.TransactionOptions;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import io.mandate.election.Term;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.GuardedWork;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One write of a {@link MongoGuard}, with its tries, and the verdict on it. Confined to its thread.
+ *
+ * <pre>
+ * written       a commit returned
+ * not written   no commit was sent, or the server answered that the transaction is aborted
+ * unknown       everything else
+ * </pre>
+ */
+final class GuardedTransaction {
+    /** Of the work; with the pauses between them about half a second. */
+    static final int RUNS_MAX = 10;
+
+    /** MongoDB answers a repeated commit with the outcome of the first one, also after a failover. */
+    private static final int COMMITS_MAX = 3;
+
+    private static final TransactionOptions SNAPSHOT = TransactionOptions.builder()
+            .readPreference(ReadPreference.primary())
+            .readConcern(ReadConcern.SNAPSHOT)
+            .writeConcern(Majority.JOURNALED)
+            .build();
+
+    private final ClientSession session;
+    private final GuardOptions options;
+    private final GuardCollections collections;
+    private final Term term;
+    private boolean committed;
+
+    private GuardedTransaction(ClientSession session, GuardOptions options, GuardCollections collections, Term term) {
+        this.session = session;
+        this.options = options;
+        this.collections = collections;
+        this.term = term;
+    }
+
+    static <T extends @Nullable Object> T run(
+            MongoClient client,
+            GuardOptions options,
+            GuardCollections collections,
+            Term term,
+            GuardedWork<ClientSession, T> work) {
+        ClientSession session;
+        try {
+            collections.create();
+            session = client.startSession(ClientSessionOptions.builder()
+                    .causallyConsistent(true)
+                    .defaultTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                    .build());
+        } catch (MongoException failure) {
+            throw options.notWritten(term, failure);
+        }
+        GuardedTransaction transaction = new GuardedTransaction(session, options, collections, term);
+        try {
+            return transaction.untilCommitted(work);
+        } finally {
+            transaction.end();
+        }
+    }
+
+    private <T extends @Nullable Object> T untilCommitted(GuardedWork<ClientSession, T> work) {
+        for (int runs = 1; ; runs++) {
+            begin();
+            try {
+                T result = work.run(session);
+                term.requireValid(Duration.ZERO);
+                commit();
+                return result;
+            } catch (Exception failure) {
+                if (failure instanceof MongoInterruptedException interrupted) {
+                    throw options.notWritten(term, interrupted);
+                }
+                if (failure instanceof MongoOperationTimeoutException) {
+                    throw GuardException.nothingWritten(
+                            options.resource(),
+                            "its transaction took more than "
+                                    + options.timeout().toMillis()
+                                    + " ms; see whether the primary answers, shorten the work, or raise the timeout",
+                            failure);
+                }
+                if (!Failures.isTransient(failure)) {
+                    throw GuardException.unchecked(options.resource(), term, failure);
+                }
+                if (runs == RUNS_MAX) {
+                    throw givenUp(failure);
+                }
+            }
+            abort();
+            options.pause(term, runs - 1);
+        }
+    }
+
+    private GuardException givenUp(Exception failure) {
+        String remedy = Failures.has(failure, Failures.NO_SUCH_TRANSACTION)
+                ? "any error aborts a transaction, so let the work catch none, and end within a minute"
+                : "write less at once, and do not share documents with writers outside of the guard";
+        return GuardException.nothingWritten(
+                options.resource(),
+                "MongoDB aborted the transaction " + RUNS_MAX + " times: " + options.reason(failure) + "; " + remedy,
+                failure);
+    }
+
+    /** Returns within a transaction that holds the fence. MongoDB lets no transaction wait for another one. */
+    private void begin() {
+        long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
+        for (int failures = 0; ; failures++) {
+            term.requireValid(Duration.ZERO);
+            try {
+                if (tryToBegin(failures == 0)) {
+                    return;
+                }
+            } catch (MongoException failure) {
+                if (!Failures.isTransient(failure) || System.nanoTime() - deadlineNanos >= 0) {
+                    throw options.notWritten(term, failure);
+                }
+                abort();
+            }
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                throw GuardException.nothingWritten(
+                        options.resource(),
+                        "another transaction has held its fence for "
+                                + options.timeout().toMillis()
+                                + " ms; try again, MongoDB ends one after transactionLifetimeLimitSeconds",
+                        null);
+            }
+            options.pause(term, failures);
+        }
+    }
+
+    /** False if another transaction holds the fence. */
+    private boolean tryToBegin(boolean first) {
+        if (first) {
+            collections.writers().announce(session, term);
+        }
+        session.startTransaction(SNAPSHOT);
+        try {
+            collections.fence().advance(session, term);
+            collections.writers().withdrawOnCommit(session, term);
+            return true;
+        } catch (MongoException failure) {
+            if (!Failures.has(failure, Failures.WRITE_CONFLICT)) {
+                throw failure;
+            }
+            abort();
+            collections.writers().abortEarlier(term);
+            return false;
+        }
+    }
+
+    private void commit() {
+        long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
+        for (int commits = 1; !committed; commits++) {
+            try {
+                session.commitTransaction();
+                committed = true;
+            } catch (RuntimeException failure) {
+                if (Failures.provesRollback(failure)) {
+                    throw failure;
+                }
+                if (commits == COMMITS_MAX
+                        || System.nanoTime() - deadlineNanos >= 0
+                        || Thread.currentThread().isInterrupted()) {
+                    throw options.unknown(failure);
+                }
+            }
+        }
+    }
+
+    private void abort() {
+        if (session.hasActiveTransaction()) {
+            session.abortTransaction();
+        }
+    }
+
+    /** The end of a term interrupts the work, and the driver sends nothing for an interrupted thread. */
+    private void end() {
+        boolean interrupted = Thread.interrupted();
+        try (session) {
+            if (!committed) {
+                // A successor may be about to kill this session, so the driver must not lend it to other requests.
+                session.getServerSession().markDirty();
+                abort();
+                collections.writers().withdraw(session);
+            }
+        } catch (MongoException | IllegalStateException unreachableOrClosed) {
+            // The server, or the next leader, ends the transaction; the verdict on the write stands.
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

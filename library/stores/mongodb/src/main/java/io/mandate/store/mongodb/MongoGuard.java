@@ -1,0 +1,187 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.MongoException;
+import com.mongodb.WriteConcern;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import io.mandate.election.Term;
+import io.mandate.election.guard.Guard;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.NestedWrites;
+import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.guard.StaleTokenException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Guards data in MongoDB by transactions. Each write carries the fencing token of its term, and is refused if a larger
+ * one has written: in the same transaction as the changes of the work.
+ *
+ * <pre>{@code
+ * MongoGuard guard = MongoGuard.on(client, "shop").resource("invoices").build();
+ * guard.runOnce(term, "invoice-2026-11", session -> invoices.insertOne(session, invoice));
+ * }</pre>
+ *
+ * <p><b>The work must pass the session to each request.</b> One without it is outside the transaction, and is not
+ * guarded. The session refuses to commit, to abort and to be closed.
+ *
+ * <p>A write first updates the resource's document in the collection {@code mandate_fence}, which shuts out all other
+ * writers until its transaction ends. If a smaller token holds that document, its transaction is aborted: a paused
+ * leader does not block its successor. Work runs again after a transient error, {@value GuardedTransaction#RUNS_MAX}
+ * times at most. The first write creates the guard's three collections if they are missing.
+ *
+ * <p>Exceptions are as {@link Guard} says. Thread-safe; writes of one term wait for one another in the order in which
+ * they came.
+ */
+public final class MongoGuard implements Guard<ClientSession> {
+    /** Writers wait here without a connection. A writer of an earlier term that hangs holds only that term's turn. */
+    private record Turn(long token, ReentrantLock lock) {}
+
+    private final MongoClient client;
+    private final GuardOptions options;
+    private final GuardCollections collections;
+    private final NestedWrites nested;
+    private final AtomicReference<Turn> turn = new AtomicReference<>(new Turn(0, new ReentrantLock(true)));
+
+    MongoGuard(MongoClient client, GuardOptions options, GuardCollections collections) {
+        this.client = client;
+        this.options = options;
+        this.collections = collections;
+        this.nested = new NestedWrites(List.of(client, options.database(), options.resource()), options.resource());
+    }
+
+    /**
+     * Begins to describe a guard.
+     *
+     * @param client the one that the work uses; the guard never closes it
+     * @param database for the guard's own collections, the same for all candidates. The work may write to others too
+     */
+    public static MongoGuardBuilder on(MongoClient client, String database) {
+        return new MongoGuardBuilder(client, database);
+    }
+
+    /**
+     * Writes in one transaction, which reads from a snapshot and commits to the journals of a majority.
+     *
+     * @throws GuardException also if other writers held the resource for longer than the timeout
+     * @throws OutcomeUnknownException if the commit failed without proof of a rollback, also when it was repeated
+     * @throws IllegalStateException if it is called within the work of another write to the resource
+     */
+    @Override
+    public <T extends @Nullable Object> T update(Term term, GuardedWork<ClientSession, T> work) {
+        return write(term, session -> lend(term, session, work));
+    }
+
+    /**
+     * As {@link #update}, once.
+     *
+     * @see MongoGuardBuilder#retention
+     */
+    @Override
+    public String once(Term term, String operationId, GuardedWork<ClientSession, String> operation) {
+        Guard.requireName("operation id", operationId);
+        return write(term, session -> {
+            String before = own(term, () -> collections.operations().result(session, operationId));
+            if (before != null) {
+                return before;
+            }
+            String result = Guard.requireResult(operationId, lend(term, session, operation));
+            return own(term, () -> collections.operations().record(session, term, operationId, result));
+        });
+    }
+
+    /**
+     * Shuts out earlier terms within a transaction of the caller's, and all other writers until that ends: for
+     * transactions that a framework begins. Abort the transaction after any exception. If its process pauses, the
+     * successor waits for the server's {@code transactionLifetimeLimitSeconds}.
+     *
+     * @throws MongoException as the driver throws it; run the transaction again if it has the label
+     *     {@code TransientTransactionError}, as {@link ClientSession#withTransaction} does
+     * @throws StaleTokenException if a larger token has written to the resource
+     * @throws IllegalArgumentException if the session has no transaction, or one that does not commit to a majority
+     */
+    public void fence(Term term, ClientSession session) {
+        WriteConcern concern =
+                session.hasActiveTransaction() ? session.getTransactionOptions().getWriteConcern() : null;
+        if (concern == null || !"majority".equals(concern.getWObject())) {
+            throw new IllegalArgumentException("the fence of " + options.resource() + " needs a transaction with the"
+                    + " write concern majority, or a failover could undo it: begin one, or let the guard do so by"
+                    + " update(…)");
+        }
+        term.requireValid(Duration.ZERO);
+        collections.create();
+        try {
+            collections.fence().advance(session, term);
+        } catch (MongoException failure) {
+            if (Failures.has(failure, Failures.WRITE_CONFLICT)) {
+                collections.writers().abortEarlier(term);
+            }
+            throw failure;
+        }
+    }
+
+    /**
+     * As {@link #once(Term, String, GuardedWork)}, within a transaction of the caller's, which it
+     * {@linkplain #fence(Term, ClientSession) fences} first. The result counts once that has committed.
+     */
+    public String once(
+            Term term, ClientSession session, String operationId, GuardedWork<ClientSession, String> operation) {
+        Guard.requireName("operation id", operationId);
+        fence(term, session);
+        String before = collections.operations().result(session, operationId);
+        if (before != null) {
+            return before;
+        }
+        String result;
+        try {
+            result = Guard.requireResult(operationId, lend(term, session, operation));
+        } catch (Exception failure) {
+            throw GuardException.unchecked(options.resource(), term, failure);
+        }
+        return collections.operations().record(session, term, operationId, result);
+    }
+
+    private <T extends @Nullable Object> T lend(Term term, ClientSession session, GuardedWork<ClientSession, T> work)
+            throws Exception {
+        return nested.run(term.token(), () -> work.run(LentSession.of(session)));
+    }
+
+    /** A failure of the guard's own request is not the work's, which passes as it is. */
+    private <T extends @Nullable Object> T own(Term term, Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (MongoException failure) {
+            throw Failures.isTransient(failure) ? failure : options.notWritten(term, failure);
+        }
+    }
+
+    private <T extends @Nullable Object> T write(Term term, GuardedWork<ClientSession, T> work) {
+        nested.refuse(term.token());
+        term.requireValid(Duration.ZERO);
+        Turn latest = turn.updateAndGet(
+                last -> last.token() < term.token() ? new Turn(term.token(), new ReentrantLock(true)) : last);
+        ReentrantLock lock = latest.token() == term.token() ? latest.lock() : new ReentrantLock();
+        try {
+            if (!lock.tryLock(options.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
+                throw GuardException.nothingWritten(
+                        options.resource(),
+                        "it waited for other writes for " + options.timeout().toMillis()
+                                + " ms; make them shorter, or raise the timeout",
+                        null);
+            }
+        } catch (InterruptedException interrupted) {
+            throw GuardException.unchecked(options.resource(), term, interrupted);
+        }
+        try {
+            return GuardedTransaction.run(client, options, collections, term, work);
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.ClientSessionOptions;
+import com.mongodb.ReadConcern;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Projections;
+import com.mongodb.client.model.UpdateOptions;
+import com.mongodb.client.result.UpdateResult;
+import io.mandate.election.store.StoreException;
+import io.mandate.election.store.Watch;
+import io.mandate.election.store.records.CasGuarantees;
+import io.mandate.election.store.records.CasStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.conversions.Bson;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records as documents {@code {_id, version, content, summary}}. Each write has a version of its own, which is random:
+ * no version returns after a document was deleted. Thread-safe.
+ *
+ * <p>The application's client may repeat a write. That is harmless, because the server knows it by its session and
+ * number, and answers with its first result (MongoDB's manual, "Retryable Writes").
+ */
+final class MongoRecords implements CasStore {
+    private final ClientSource clients;
+    private final MongoOptions options;
+    private final Requests requests;
+    private final ChangeStream changes;
+
+    /** @param clients closed with this */
+    MongoRecords(ClientSource clients, MongoOptions options) {
+        this.clients = clients;
+        this.options = options;
+        this.requests = new Requests(clients, options);
+        this.changes = new ChangeStream(clients, options);
+    }
+
+    @Override
+    public CasGuarantees guarantees() {
+        return CasGuarantees.of(options.store(), true).withWatches();
+    }
+
+    /** With {@code majority}, a primary that was replaced and does not know it would return an old record. */
+    @Override
+    public CompletionStage<VersionedRecord> read(String name) {
+        return requests.ask(
+                CasStore.isLease(name),
+                "read a record",
+                (client, records) -> record(
+                        name,
+                        records.withReadConcern(ReadConcern.LINEARIZABLE)
+                                .find(Filters.eq(name))
+                                .first()));
+    }
+
+    @Override
+    public CompletionStage<List<VersionedRecord>> readAll(List<String> names) {
+        return requests.ask(names.stream().allMatch(CasStore::isLease), "read records", (client, records) -> {
+            Map<String, BsonDocument> found = new HashMap<>();
+            findAll(client, records, Filters.in("_id", names))
+                    .forEach(document -> found.put(document.getString("_id").getValue(), document));
+            return names.stream().map(name -> record(name, found.get(name))).toList();
+        });
+    }
+
+    /**
+     * MongoDB promises the result of a linearizable read for a single document only, and each such read costs a write
+     * to a majority. So one of them only yields a time that is after all acknowledged writes, and the documents come
+     * from a causally consistent read of what a majority has at that time or later.
+     */
+    private static List<BsonDocument> findAll(MongoClient client, MongoCollection<BsonDocument> records, Bson filter) {
+        try (ClientSession first = client.startSession(
+                        ClientSessionOptions.builder().causallyConsistent(false).build());
+                ClientSession second = client.startSession(
+                        ClientSessionOptions.builder().causallyConsistent(true).build())) {
+            records.withReadConcern(ReadConcern.LINEARIZABLE)
+                    .find(first, filter)
+                    .projection(Projections.include("_id"))
+                    .forEach(unused -> {});
+            second.advanceClusterTime(first.getClusterTime());
+            second.advanceOperationTime(Objects.requireNonNull(first.getOperationTime(), "the time of a read"));
+            return records.withReadConcern(ReadConcern.MAJORITY)
+                    .find(second, filter)
+                    .into(new ArrayList<>());
+        }
+    }
+
+    private VersionedRecord record(String name, @Nullable BsonDocument found) {
+        if (found == null) {
+            return VersionedRecord.ABSENT;
+        }
+        if (!found.isString("content") || !found.isString("version")) {
+            throw new StoreException("document " + name + " of " + options.store()
+                    + " was not written by Mandate: delete it, and let no other program write to this collection");
+        }
+        return new VersionedRecord(
+                found.getString("content").getValue(),
+                found.getString("version").getValue());
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> compareAndSet(
+            String name, String expectedVersion, String content, String summary) {
+        String version = UUID.randomUUID().toString();
+        BsonDocument fields = new BsonDocument("version", new BsonString(version))
+                .append("content", new BsonString(content))
+                .append("summary", new BsonString(summary));
+        return requests.ask(CasStore.isLease(name), "write a record", (client, records) -> {
+            boolean written = expectedVersion.isEmpty()
+                    ? create(records, name, fields)
+                    : replace(records, name, expectedVersion, fields);
+            return written ? Optional.of(version) : Optional.empty();
+        });
+    }
+
+    /** No insert: the driver reports a duplicate key even if no majority has the document that is in the way. */
+    private static boolean create(MongoCollection<BsonDocument> records, String name, BsonDocument fields) {
+        UpdateResult result = records.updateOne(
+                Filters.eq(name), new BsonDocument("$setOnInsert", fields), new UpdateOptions().upsert(true));
+        return result.getUpsertedId() != null;
+    }
+
+    private static boolean replace(
+            MongoCollection<BsonDocument> records, String name, String expectedVersion, BsonDocument fields) {
+        Bson expected = Filters.and(Filters.eq(name), Filters.eq("version", expectedVersion));
+        return records.updateOne(expected, new BsonDocument("$set", fields)).getMatchedCount() == 1;
+    }
+
+    @Override
+    public Watch watch(String name, Runnable changed) {
+        return changes.watch(name, changed);
+    }
+
+    @Override
+    public void close() {
+        requests.close();
+        changes.close();
+        clients.close();
+    }
+}

@@ -1,0 +1,157 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import io.mandate.election.store.RequestSlots;
+import io.mandate.election.store.StoreException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs requests of the blocking driver on threads of their own, once the deployment was examined. Each fails after the
+ * timeout of the options, and the driver then ends it too. Thread-safe.
+ */
+final class Requests implements AutoCloseable {
+    /** For leases, and as many for other records. Each takes a thread and a connection. */
+    private static final int UNDER_WAY_MAX = 8;
+
+    /** For the first contact: a JVM that has just started takes seconds for the driver's classes, TLS and the login. */
+    private static final Duration OPEN_TIMEOUT_MIN = Duration.ofSeconds(5);
+
+    /** So that the driver's failure comes first, which knows the state of each server. */
+    private static final long GRACE_MILLIS = 100;
+
+    /** What is sent. The collection's timeout is what is left of the request's. */
+    interface Request<A> {
+        A on(MongoClient client, MongoCollection<BsonDocument> records);
+    }
+
+    private static final class Asked<A> {
+        final CompletableFuture<A> answer = new CompletableFuture<>();
+    }
+
+    private final ClientSource clients;
+    private final MongoOptions options;
+    private final RequestSlots slots;
+    private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("mandate-mongodb-request"));
+    private final Set<Asked<?>> unanswered = ConcurrentHashMap.newKeySet();
+    private @Nullable CompletableFuture<Boolean> examined;
+    private volatile boolean closed;
+
+    Requests(ClientSource clients, MongoOptions options) {
+        this.clients = clients;
+        this.options = options;
+        this.slots = new RequestSlots(options.store(), UNDER_WAY_MAX, options.timeout());
+    }
+
+    /** @param request in messages, such as "write a record" */
+    <A> CompletableFuture<A> ask(boolean forLease, String request, Request<A> send) {
+        Asked<A> asked = new Asked<>();
+        unanswered.add(asked);
+        if (closed) {
+            asked.answer.completeExceptionally(closed());
+        } else {
+            examined().whenComplete((safe, failure) -> {
+                if (failure == null) {
+                    inTurn(forLease, request, asked.answer, send);
+                } else {
+                    asked.answer.completeExceptionally(explained(request, failure, openTimeout()));
+                }
+            });
+        }
+        return asked.answer.whenComplete((value, failure) -> unanswered.remove(asked));
+    }
+
+    private <A> void inTurn(boolean forLease, String request, CompletableFuture<A> answer, Request<A> send) {
+        long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
+        CompletableFuture<A> sent = limited(options.timeout());
+        sent.whenComplete((value, failure) -> {
+            if (failure == null) {
+                answer.complete(value);
+            } else {
+                answer.completeExceptionally(explained(request, failure, options.timeout()));
+            }
+        });
+        slots.send(
+                forLease,
+                sent,
+                () -> start(sent, client -> {
+                    // The driver takes 0 for no limit.
+                    Duration left = Duration.ofMillis(Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000));
+                    return send.on(
+                            client,
+                            Majority.database(client, options.database(), left)
+                                    .getCollection(options.collection(), BsonDocument.class));
+                }));
+    }
+
+    /** It is examined again after a failure only. */
+    private synchronized CompletableFuture<Boolean> examined() {
+        if (examined == null || examined.isCompletedExceptionally()) {
+            // Two requests.
+            examined = limited(openTimeout().multipliedBy(2));
+            start(examined, client -> {
+                Deployment.examine(client, options.store(), openTimeout());
+                return true;
+            });
+        }
+        return examined;
+    }
+
+    private Duration openTimeout() {
+        return options.timeout().compareTo(OPEN_TIMEOUT_MIN) > 0 ? options.timeout() : OPEN_TIMEOUT_MIN;
+    }
+
+    private static <A> CompletableFuture<A> limited(Duration timeout) {
+        return new CompletableFuture<A>().orTimeout(timeout.toMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private <A> void start(CompletableFuture<A> result, Function<MongoClient, A> request) {
+        try {
+            threads.execute(() -> {
+                MongoClient client = clients.client();
+                try {
+                    result.complete(request.apply(client));
+                } catch (RuntimeException | LinkageError failure) {
+                    if (Failures.isRefusedLogin(failure)) {
+                        clients.refused(client);
+                    }
+                    result.completeExceptionally(failure);
+                }
+            });
+        } catch (RejectedExecutionException shutDown) {
+            result.completeExceptionally(closed());
+        }
+    }
+
+    private StoreException explained(String request, Throwable failure, Duration timeout) {
+        if (failure instanceof StoreException explained) {
+            return explained;
+        }
+        String reason = failure instanceof LinkageError
+                ? failure + "; use version 5.5 or later of all jars of MongoDB's driver"
+                : Failures.reason(failure, options.database(), timeout);
+        return new StoreException(
+                options.store() + " did not confirm a request to " + request + ": " + reason, failure);
+    }
+
+    private StoreException closed() {
+        return new StoreException("the store on " + options.store() + " was closed here: open another one");
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        threads.shutdown();
+        unanswered.forEach(asked -> asked.answer.completeExceptionally(closed()));
+    }
+}

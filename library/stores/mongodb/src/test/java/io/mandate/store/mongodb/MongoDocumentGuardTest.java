@@ -1,0 +1,121 @@
+package io.mandate.store.mongodb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.IndexOptions;
+import com.mongodb.client.model.Indexes;
+import com.mongodb.client.model.Updates;
+import io.mandate.election.Term;
+import io.mandate.election.guard.Guard;
+import io.mandate.election.guard.GuardException;
+import io.mandate.testkit.GuardConformance;
+import io.mandate.testkit.internal.StoppedTerm;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.bson.Document;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("servers")
+class MongoDocumentGuardTest extends GuardConformance<Document> {
+    private final String id = Shared.freshName();
+    private final Term term = StoppedTerm.of("prices", "a", 1);
+
+    private @Nullable AnswerLosingRelay relay;
+
+    @AfterEach
+    void closeRelay() throws IOException {
+        if (relay != null) {
+            relay.close();
+        }
+    }
+
+    private static MongoCollection<Document> documents(MongoClient client) {
+        return client.getDatabase("app").getCollection("documents");
+    }
+
+    @Override
+    protected MongoDocumentGuard open() {
+        return MongoDocumentGuard.on(documents(Shared.CLIENT), id).withTimeout(Shared.TIMEOUT);
+    }
+
+    @Override
+    protected void append(Document document, String entry) {
+        List<String> entries = new ArrayList<>(document.getList("entries", String.class, List.of()));
+        entries.add(entry);
+        document.put("entries", entries);
+    }
+
+    @Override
+    protected Guard<Document> openLosingAnAnswer() throws IOException {
+        relay = new AnswerLosingRelay("insert");
+        return MongoDocumentGuard.on(documents(relay.client("&retryWrites=false")), id);
+    }
+
+    @Override
+    protected List<String> entries() {
+        Document found = documents(Shared.CLIENT).find(Filters.eq(id)).first();
+        return found == null ? List.of() : found.getList("entries", String.class, List.of());
+    }
+
+    @Test
+    void aDocumentThatExistsIsAdoptedAndAChangeBesideTheGuardIsNotOverwritten() {
+        documents(Shared.CLIENT).insertOne(new Document("_id", id).append("name", "$shoes"));
+        AtomicInteger runs = new AtomicInteger();
+
+        open().update(term, document -> {
+            if (runs.incrementAndGet() == 1) {
+                documents(Shared.CLIENT).updateOne(Filters.eq(id), Updates.set("stock", 7L));
+            }
+            return document.put("cents", 4_900);
+        });
+
+        assertThat(open().read())
+                .contains(new Document("_id", id)
+                        .append("name", "$shoes")
+                        .append("stock", 7L)
+                        .append("cents", 4_900));
+    }
+
+    @Test
+    void theWorkCannotChangeTheIdOrTheFence() {
+        for (String field : List.of("_id", "_mandate")) {
+            assertThatThrownBy(() -> open().update(term, document -> document.put(field, "mine")))
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+        assertThat(open().read()).isEmpty();
+    }
+
+    @Test
+    void theOldestOperationsAreForgotten() {
+        MongoDocumentGuard guard = open().withRetention(2);
+        for (String operation : List.of("a", "b", "c")) {
+            guard.once(term, operation, document -> "first");
+        }
+
+        assertThat(guard.once(term, "b", document -> "second")).isEqualTo("first");
+        assertThat(guard.once(term, "a", document -> "second")).isEqualTo("second");
+    }
+
+    @Test
+    void aDocumentThatIsTooLargeOrBreaksAUniqueIndexIsNotWritten() {
+        MongoCollection<Document> users = Shared.CLIENT.getDatabase("app").getCollection(id);
+        users.createIndex(Indexes.ascending("mail"), new IndexOptions().unique(true));
+        users.insertOne(new Document("mail", "taken"));
+        MongoDocumentGuard guard = MongoDocumentGuard.on(users, 7).withTimeout(Shared.TIMEOUT);
+
+        for (String mail : List.of("taken", "x".repeat(17 << 20))) {
+            assertThatThrownBy(() -> guard.update(term, document -> document.put("mail", mail)))
+                    .isExactlyInstanceOf(GuardException.class)
+                    .hasMessageContaining("nothing was written");
+        }
+    }
+}
