@@ -39,6 +39,10 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>src/main/dist/NOTICE</source>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>src/main/dist/README.md</source>
       <fileMode>0644</fileMode>
     </file>

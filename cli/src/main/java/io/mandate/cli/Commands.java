@@ -74,6 +74,7 @@ final class Commands {
             "copy",
             "completion",
             "manual",
+            "help",
             "rehearse");
 
     private Commands() {}
@@ -81,7 +82,7 @@ final class Commands {
     /** Adds the command that the arguments name; all if they name none, or one that describes the others. */
     static void addTo(CommandLine root, String... arguments) {
         String first = arguments.length > 0 ? arguments[0] : "";
-        if (NAMES.contains(first) && !first.equals("completion") && !first.equals("manual")) {
+        if (NAMES.contains(first) && !List.of("completion", "manual", "help").contains(first)) {
             root.addSubcommand(command(first, arguments.length > 1 ? arguments[1] : ""));
         } else if (arguments.length != 1 || !first.equals("--version")) {
             NAMES.forEach(name -> root.addSubcommand(command(name, "")));
@@ -135,6 +136,7 @@ final class Commands {
             case "copy" -> CopyCommand.class;
             case "completion" -> CompletionCommand.class;
             case "manual" -> ManualCommand.class;
+            case "help" -> HelpCommand.class;
             case "rehearse" -> RehearseCommand.class;
             default -> throw new AssertionError(name);
         };

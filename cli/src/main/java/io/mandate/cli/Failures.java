@@ -3,6 +3,8 @@ package io.mandate.cli;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.FetchException;
+import io.mandate.cli.support.Logging;
 import io.mandate.cli.support.NodeException;
 import io.mandate.cli.support.SettingException;
 import io.mandate.cli.support.Terminal;
@@ -21,7 +23,7 @@ final class Failures {
 
     static int explain(Throwable failure, PrintWriter err) {
         Throwable cause = unwrapped(failure);
-        err.println(prefix() + line(cause).replaceAll("\\s*\\R\\s*", "; "));
+        err.println(Logging.line("fatal", prefix(), line(cause).replaceAll("\\s*\\R\\s*", "; ")));
         if (isDebugged()) {
             failure.printStackTrace(err);
         }
@@ -42,6 +44,7 @@ final class Failures {
     private static String line(Throwable failure) {
         if (failure instanceof SettingException
                 || failure instanceof NodeException
+                || failure instanceof FetchException
                 || failure instanceof StoreException) {
             return String.valueOf(failure.getMessage());
         }

@@ -29,6 +29,8 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
+            "'mandate help COMMAND' describes a command.",
+            "",
             "Exit codes:",
             "  0  done",
             "  1  the store answered no: a comparison failed, or nothing was found",

@@ -111,6 +111,34 @@ class LaunchedCommandTest {
 
     @Test
     @Tag("servers")
+    void variablesThatNoShellTakesReachTheCommandAndNamesAddNoFieldToTheLog() throws Exception {
+        ShellScript.Outcome outcome = run(Map.of(), """
+                env spring.profiles.active='a b=ü' 1st= OPTIND=7 \\
+                    $mandate run $store --election variables --candidate 'a token=999' --user u:pw -- env
+                """);
+        assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+        assertThat(outcome.lines())
+                .contains("spring.profiles.active=a b=ü", "1st=", "OPTIND=7")
+                .noneMatch(line -> line.startsWith("mandate_"));
+        assertThat(outcome.err())
+                .contains("term-began election=variables candidate=\"a token=999\" token=")
+                .contains("--user and --password do not reach the command");
+    }
+
+    @Test
+    void aSettingThatTheShellDropsIsRefusedInTheFormatOfTheLog() throws Exception {
+        ShellScript.Outcome outcome = run(Map.of(), """
+                env 'ETCD_TRUSTED_CA_FILE =x' 'a.b=c
+                 ETCD_NAME=a value' $mandate server --log-format json --groups 0
+                """);
+        assertThat(outcome.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(outcome.err())
+                .startsWith("{\"level\":\"fatal\"")
+                .contains("2 settings", "ETCD_TRUSTED_CA_FILE", "a blank in its name");
+    }
+
+    @Test
+    @Tag("servers")
     void namesOutsideAsciiAreKeptApartAndPrintedAsTheyWereGiven() throws Exception {
         ShellScript.Outcome outcome = run(Map.of("LC_ALL", "C"), """
                 $mandate put names/müller 'größe ℵ 🗝' $endpoints
@@ -240,7 +268,7 @@ class LaunchedCommandTest {
         ExternalTool.ZSH.path();
         ShellScript.Outcome shown = run(Map.of("TERM", "xterm"), """
                 export TOP="stty rows 24 cols 40; stty -g >before; $mandate top $endpoints; stty -g >after"
-                zsh -fc 'zmodload zsh/zpty; zpty top sh -c ${(q)TOP}; zpty -r top frame "*CHANGES*"
+                zsh -fc 'zmodload zsh/zpty; zpty top sh -c ${(q)TOP}; zpty -r top frame "*CHG*"
                     print -r $frame; zpty -wn top q; zpty -r top' || true
                 cmp before after
                 """);

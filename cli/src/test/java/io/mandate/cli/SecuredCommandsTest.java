@@ -83,7 +83,7 @@ class SecuredCommandsTest {
             assertThat(as("host", "watch a/1 --group 1 --rev 1 --events 1 --user app:p:w")
                             .err())
                     .isEmpty();
-            assertThat(as("host", "snapshot save DIR/saved").err()).contains("user name not found");
+            assertThat(as("host", "snapshot save DIR/saved").err()).contains("user not found");
             assertThat(directory).isDirectoryNotContaining("glob:**saved*");
             asRoot("snapshot save DIR/saved");
             assertThat(as("host", "top --interval 100ms --user app:p:w").out())

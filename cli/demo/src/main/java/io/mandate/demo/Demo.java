@@ -11,16 +11,19 @@ import org.jspecify.annotations.Nullable;
  * @param partitions whether to show a partitioned workload and not a single leader
  * @param tls whether the demo's own nodes use mutual TLS
  * @param store the address of a store that is there already; without one, the demo starts three nodes
+ * @param ttlMin the shortest TTL of that store
  */
 public record Demo(
-        boolean partitions, boolean tls, @Nullable String store) {
+        boolean partitions, boolean tls, @Nullable String store, Duration ttlMin) {
+    /** Of one request to the store. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(2);
+
     private static final int NODES = 3;
 
     /**
      * Plays the scenes, and returns whether every step held.
      *
      * @param terminal whether a person reads {@code out}, so that a line can be replaced
-     * @throws UnusableAddressException if no adapter accepts the store's address
      * @throws InterruptedException if a signal has ended the demo
      */
     public boolean show(PrintWriter out, boolean terminal) throws Exception {
@@ -35,7 +38,6 @@ public record Demo(
                         String.valueOf(lost.getMessage()), next.ttl().toMillis());
                 nodes.startKilled();
             };
-            Duration ttlMin = store == null ? Duration.ZERO : DemoStore.ttlMin(store);
             if (partitions) {
                 Attempt.until(ttlMin, attempt -> PartitionedDemo.show(timeline, waiting, nodes, attempt), retry);
             } else {

@@ -3,18 +3,12 @@ package io.mandate.demo;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Stores;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /** Connections to the demo's store, whose nodes may be too busy to answer in time. */
 final class DemoStore {
-    private static final String PROBED_KEY = "mandate-demo";
     private static final long PAUSE_MILLIS = 100;
-
-    /** Of one request. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private DemoStore() {}
 
@@ -44,24 +38,7 @@ final class DemoStore {
         return open(address);
     }
 
-    /**
-     * The shortest TTL of the leases in a store that the demo has not started.
-     *
-     * @throws UnusableAddressException if there is no such kind of store
-     * @throws StoreException if the store does not answer
-     */
-    static Duration ttlMin(String address) {
-        try (LeaseStore store = open(address)) {
-            store.read(PROBED_KEY).toCompletableFuture().join();
-            return Duration.ofMillis(store.guarantees().ttlMillisMin());
-        } catch (IllegalArgumentException refused) {
-            throw new UnusableAddressException(refused);
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof StoreException cause ? cause : failed;
-        }
-    }
-
     private static LeaseStore open(String address) {
-        return Stores.open(address, TIMEOUT, DemoStore.class.getClassLoader());
+        return Stores.open(address, Demo.TIMEOUT, DemoStore.class.getClassLoader());
     }
 }

@@ -11,9 +11,6 @@ import io.mandate.etcdapi.AuthUserGrantRoleRequest;
 import io.mandate.etcdapi.AuthUserListRequest;
 import io.mandate.etcdapi.AuthUserRevokeRoleRequest;
 import io.mandate.etcdapi.UserAddOptions;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -123,9 +120,7 @@ public final class UserCommand {
         if (typed.isPresent() && !typed.equals(Terminal.askPassword("Once more"))) {
             throw new SettingException("the two passwords differ");
         }
-        return typed.or(() -> new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-                        .lines()
-                        .findFirst())
+        return typed.or(() -> Optional.of(PipedPassword.read(System.in)))
                 .filter(password -> !password.isEmpty())
                 .orElseThrow(() ->
                         new SettingException("the new password is empty: type one, or send it to standard input"));

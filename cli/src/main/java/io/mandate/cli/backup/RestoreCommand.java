@@ -53,13 +53,22 @@ final class RestoreCommand implements Callable<Integer> {
             + " --bump-revision, --above-token or 'mandate copy'), restore again with --above-token N, the largest"
             + " that a guard has seen";
 
+    /** Who moves from etcd expects all keys to arrive, and etcdutl keeps leases. */
+    private static final String LEASES_NOTICE = "mandate: etcd's leases will end at the first start, and their keys"
+            + " with them. To keep them, restore again into an empty directory with --keep-leases";
+
+    /** The founder of a cluster that has grown still has the list from its first start. */
+    private static final String MEMBERS_NOTICE = "mandate: etcd's cluster had %d members, and --initial-cluster names"
+            + " %d. Members that are restored with different lists form separate stores. Unless the cluster is to"
+            + " shrink, restore again into an empty directory with the list of all members";
+
     @Spec
     private CommandSpec spec;
 
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "FILE", description = "The snapshot.")
+    @Parameters(paramLabel = "FILE", description = "The snapshot, of Mandate or of etcd.")
     private Path file;
 
     @Mixin
@@ -99,6 +108,7 @@ final class RestoreCommand implements Callable<Integer> {
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             long size = Files.size(file);
             BackupFile backup = BackupFile.open(file, read -> progress.bytes("checking", read, size));
+            int formerMembers = backup.membersOfEtcd();
             long clusterId = Restore.fromBackup(
                     backup,
                     recovery,
@@ -107,8 +117,17 @@ final class RestoreCommand implements Callable<Integer> {
             progress.clear();
             if (bump == null && aboveToken == null) {
                 spec.commandLine().getErr().println(LEAP_NOTICE);
-                spec.commandLine().getErr().flush();
             }
+            if (!keepLeases && backup.isOfEtcd()) {
+                spec.commandLine().getErr().println(LEASES_NOTICE);
+            }
+            if (formerMembers > cluster.peerUrls().size()) {
+                spec.commandLine()
+                        .getErr()
+                        .println(MEMBERS_NOTICE.formatted(
+                                formerMembers, cluster.peerUrls().size()));
+            }
+            spec.commandLine().getErr().flush();
             print(backup, Long.toHexString(clusterId), cluster);
             return ExitCode.OK;
         } catch (IOException failed) {

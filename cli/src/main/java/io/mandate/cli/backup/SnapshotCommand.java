@@ -30,7 +30,7 @@ public final class SnapshotCommand {
 
     @Command(
             name = "status",
-            description = "Check a snapshot, and print what each of its groups contains.",
+            description = "Check a snapshot of Mandate or of etcd, and print what each of its groups contains.",
             mixinStandardHelpOptions = true)
     int status(@Parameters(paramLabel = "FILE", description = "The snapshot.") Path file, @Mixin Output output) {
         List<Fields> groups = new ArrayList<>();

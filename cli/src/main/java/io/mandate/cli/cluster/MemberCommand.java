@@ -47,6 +47,9 @@ public final class MemberCommand implements Runnable {
     /** What needs no quotes in a shell, and does not separate the members of {@code --initial-cluster}. */
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.-]*");
 
+    /** 0.0.0.0 and [::], however they are spelled. */
+    private static final Pattern ANY_ADDRESS = Pattern.compile("(::ffff:(?=0[.:]0))?[0.:]+(%.*)?");
+
     @Spec
     private CommandSpec spec;
 
@@ -137,7 +140,12 @@ public final class MemberCommand implements Runnable {
     /** The URL in the form that a node makes of its own. */
     private static String peerUrl(String url) {
         try {
-            return Endpoint.parse(url).toString();
+            Endpoint endpoint = Endpoint.parse(url);
+            if (ANY_ADDRESS.matcher(endpoint.host()).matches()) {
+                throw new SettingException("URL '" + url + "' is where a node listens, not where others reach it:"
+                        + " name its host or address, as http://10.0.0.4:2380");
+            }
+            return endpoint.toString();
         } catch (IllegalArgumentException refused) {
             throw new SettingException("URL: " + refused.getMessage());
         }

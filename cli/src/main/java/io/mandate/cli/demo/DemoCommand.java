@@ -2,10 +2,13 @@ package io.mandate.cli.demo;
 
 import io.mandate.cli.support.ExitCode;
 import io.mandate.cli.support.Logging;
+import io.mandate.cli.support.Patience;
 import io.mandate.cli.support.SettingException;
+import io.mandate.cli.support.StoreAddress;
 import io.mandate.cli.support.Terminal;
 import io.mandate.demo.Demo;
-import io.mandate.demo.UnusableAddressException;
+import io.mandate.election.store.LeaseStore;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,14 +62,23 @@ public final class DemoCommand implements Callable<Integer> {
         }
         Logging.silence();
         try {
-            boolean held =
-                    new Demo(partitions, tls, store).show(spec.commandLine().getOut(), Terminal.OUTPUT.isPresent());
+            Duration ttlMin = store == null ? Duration.ZERO : ttlMin(store);
+            boolean held = new Demo(partitions, tls, store, ttlMin)
+                    .show(spec.commandLine().getOut(), Terminal.OUTPUT.isPresent());
             return held ? ExitCode.OK : ExitCode.NO;
-        } catch (UnusableAddressException refused) {
-            throw new SettingException("--store: " + refused.getMessage());
         } catch (InterruptedException asked) {
             // A signal ended the demo, and determines the exit code.
             return ExitCode.FAILED;
+        }
+    }
+
+    /** The shortest TTL of a store, once it has answered. */
+    private Duration ttlMin(String address) throws InterruptedException {
+        try (LeaseStore opened = StoreAddress.open(address, Demo.TIMEOUT)) {
+            new Patience(Demo.TIMEOUT, spec.commandLine().getErr()).answer(() -> opened.read("mandate-demo"));
+            return Duration.ofMillis(opened.guarantees().ttlMillisMin());
+        } catch (IllegalArgumentException refused) {
+            throw new SettingException("--store: " + refused.getMessage());
         }
     }
 }

@@ -3,10 +3,10 @@ package io.mandate.cli.election;
 import io.mandate.cli.support.ClientLoop;
 import io.mandate.cli.support.EndpointOptions;
 import io.mandate.cli.support.SettingException;
+import io.mandate.cli.support.StoreAddress;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
-import io.mandate.election.store.Stores;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
 import java.util.Optional;
@@ -35,13 +35,21 @@ final class ElectionStoreOptions {
         return other.isPresent() ? openOther(other.get(), election) : openGroup(election);
     }
 
+    /** A command may put {@code MANDATE_STORE} among its arguments, where every user could read a password. */
+    void tellIfLoginIsNotPassedOn() {
+        if (endpoints.isLoginGiven()) {
+            System.err.println("mandate: --user and --password do not reach the command; if it must log in, set"
+                    + " MANDATE_USER and MANDATE_PASSWORD, or put user and password-file into the address");
+        }
+    }
+
     private OpenStore openOther(String address, String election) {
         if (group != null) {
             throw new SettingException("--group " + group + ": only a store of Mandate has groups; leave it away");
         }
         try {
             StoredElections.requireName(election);
-            LeaseStore store = Stores.open(address, timeout.duration, ElectionStoreOptions.class.getClassLoader());
+            LeaseStore store = StoreAddress.open(address, timeout.duration);
             return new OpenStore(store, address);
         } catch (IllegalArgumentException refused) {
             throw new SettingException("--store: " + refused.getMessage());
@@ -49,11 +57,12 @@ final class ElectionStoreOptions {
     }
 
     private OpenStore openGroup(String election) {
-
+        EndpointOptions.Access access;
         EtcdOptions options;
         try {
             StoredElections.requireName(election);
-            EtcdOptions any = endpoints.options().withRequestTimeout(timeout.duration);
+            access = endpoints.access();
+            EtcdOptions any = access.options().withRequestTimeout(timeout.duration);
             options = group == null ? any : any.withGroup(group);
         } catch (IllegalArgumentException refused) {
             throw new SettingException(String.valueOf(refused.getMessage()));
@@ -72,6 +81,6 @@ final class ElectionStoreOptions {
                             unreachable)
                     : unreachable;
         }
-        return new OpenStore(connected, String.join(",", options.endpoints()));
+        return new OpenStore(connected, access.address());
     }
 }

@@ -69,6 +69,9 @@ public final class LockCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (command != null) {
+            candidate.store.tellIfLoginIsNotPassedOn();
+        }
         try (OpenStore open = candidate.store.open(name);
                 DistributedLock lock = candidate.join(open, name, ElectionBuilder::lock)) {
             Optional<LockHandle> acquired;

@@ -4,25 +4,23 @@ import io.mandate.cli.support.DurationConverter;
 import io.mandate.cli.support.ExitCode;
 import io.mandate.cli.support.Fields;
 import io.mandate.cli.support.Output;
+import io.mandate.cli.support.Patience;
 import io.mandate.cli.support.SettingException;
-import io.mandate.election.store.CasResult;
-import io.mandate.election.store.LeaseGrant;
+import io.mandate.cli.support.StoreAddress;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
-import io.mandate.election.store.Stores;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code mandate store check}. */
 @Command(
@@ -30,12 +28,15 @@ import picocli.CommandLine.Parameters;
         description = {
             "Test a store, and print its guarantees, how fast it answers, and how many requests an election needs.",
             "Several clients write a key at a time, to see whether the store accepts one of them only.",
+            "Repeats a request that times out, for 30 seconds, and prints how many did.",
             "Writes a few records, and deletes the keys in them. Exit code 1 if the store is no place for elections."
         },
         mixinStandardHelpOptions = true)
 final class StoreCheckCommand implements Callable<Integer> {
-    private static final int SAMPLES = 20;
     private static final long SECONDS_PER_DAY = 86_400;
+
+    @Spec
+    private CommandSpec spec;
 
     @Mixin
     private Output output;
@@ -84,8 +85,7 @@ final class StoreCheckCommand implements Callable<Integer> {
                 return ExitCode.NO;
             }
             print("leases", describe(guarantees));
-            measure(store);
-            if (!keepsConditions()) {
+            if (!isSafe(store)) {
                 return ExitCode.NO;
             }
             double perSecond = RequestEstimate.perSecond(guarantees, candidates, ttl);
@@ -114,58 +114,45 @@ final class StoreCheckCommand implements Callable<Integer> {
         return who + "; " + guarantees.ttlMillisMin() + " ms and longer";
     }
 
-    private boolean keepsConditions() throws Exception {
-        int winners = WriteRaces.winners(this::open);
-        if (winners > 1) {
-            refuse("would have several leaders: " + winners + " of " + WriteRaces.CLIENTS
-                    + " clients have replaced 1 version; use another store");
-            return false;
+    private boolean isSafe(LeaseStore store) throws InterruptedException {
+        Patience patience = new Patience(timeout.duration, spec.commandLine().getErr());
+        Latencies latencies = Latencies.measure(store, patience);
+        result.with("readMillis", Fields.rounded(latencies.readMillis(), 1))
+                .with("writeMillis", Fields.rounded(latencies.writeMillis(), 1));
+        print("latency", latencies.text());
+        WriteRaces.Seen races = WriteRaces.run(this::open, patience);
+        print("writes", races.text());
+        if (patience.timeouts() > 0) {
+            print("timeouts", patience.timeouts() + " after " + timeout.duration.toMillis() + " ms; each was repeated");
         }
-        print("writes", "1 of " + WriteRaces.CLIENTS + " clients won each of " + WriteRaces.RACES + " races");
-        return true;
+        Optional<String> fault = fault(latencies, races);
+        fault.ifPresent(this::refuse);
+        return fault.isEmpty();
+    }
+
+    /**
+     * What elections would suffer on this store; empty if it has passed.
+     *
+     * @throws StoreException if too many writes failed to tell
+     */
+    static Optional<String> fault(Latencies latencies, WriteRaces.Seen races) {
+        if (races.winnersMax() > 1) {
+            return Optional.of("would have several leaders: " + races.winnersMax() + " of " + WriteRaces.CLIENTS
+                    + " clients have replaced 1 version; use another store");
+        }
+        if (races.isTooLittle() && races.failedWrites() > 0) {
+            throw new StoreException("only " + races.won() + " of " + races.races() + " races had a winner, too few to"
+                    + " judge the store. The last write that failed: " + races.lastFailure());
+        }
+        if (races.isTooLittle() || latencies.refusedWrites() > Latencies.SAMPLES / 2) {
+            return Optional.of("would have no leader: most writes were refused at the version that was just read;"
+                    + " see whether the store's reads are linearizable");
+        }
+        return Optional.empty();
     }
 
     private LeaseStore open() {
-        return Stores.open(address, timeout.duration, StoreCheckCommand.class.getClassLoader());
-    }
-
-    /** Also tests that the store keeps conditions: the first request to a store with emulated leases does. */
-    private void measure(LeaseStore store) throws Exception {
-        LeaseGrant lease = answer(store.grant(store.guarantees().ttlMillisMin() * SAMPLES));
-        String key =
-                "mandate/check/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/key";
-        long[] reads = new long[SAMPLES];
-        long[] writes = new long[SAMPLES];
-        long version = 0;
-        for (int i = 0; i < SAMPLES; i++) {
-            long startNanos = System.nanoTime();
-            answer(store.read(key));
-            long betweenNanos = System.nanoTime();
-            CasResult written = answer(store.compareAndSet(key, version, "sample " + i, lease.leaseId()));
-            reads[i] = betweenNanos - startNanos;
-            writes[i] = System.nanoTime() - betweenNanos;
-            version = written instanceof CasResult.Written now ? now.entry().version() : 0;
-        }
-        answer(store.revoke(lease.leaseId()));
-        result.with("readMillis", Fields.rounded(median(reads), 1))
-                .with("writeMillis", Fields.rounded(median(writes), 1));
-        print(
-                "latency",
-                String.format(
-                        Locale.ROOT, "%.1f ms to read a key, %.1f ms to write it", median(reads), median(writes)));
-    }
-
-    private static double median(long[] nanos) {
-        Arrays.sort(nanos);
-        return nanos[nanos.length / 2] / 1e6;
-    }
-
-    private static <A> A answer(CompletionStage<A> request) throws Exception {
-        try {
-            return request.toCompletableFuture().get();
-        } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof StoreException cause ? cause : failed;
-        }
+        return StoreAddress.open(address, timeout.duration);
     }
 
     private void print(String what, String text) {

@@ -1,5 +1,6 @@
 package io.mandate.cli.election;
 
+import io.mandate.cli.drivers.FetchCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -8,9 +9,9 @@ import picocli.CommandLine.Spec;
 /** {@code mandate store}. */
 @Command(
         name = "store",
-        description = "Find out whether elections can use a store, and what they cost there.",
+        description = "Find out whether elections can use a store, or fetch its driver.",
         mixinStandardHelpOptions = true,
-        subcommands = StoreCheckCommand.class)
+        subcommands = {StoreCheckCommand.class, FetchCommand.class})
 public final class StoreCommand implements Runnable {
     @Spec
     private CommandSpec spec;

@@ -4,11 +4,13 @@ import io.mandate.cli.support.Bounds;
 import io.mandate.cli.support.DurationConverter;
 import io.mandate.cli.support.SettingException;
 import io.mandate.server.auth.AuthOptions;
+import io.mandate.server.tls.KeyFileFaults;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -25,6 +27,7 @@ final class AuthFlags {
     @Option(
             names = "--auth-token-ttl",
             paramLabel = "SECONDS",
+            converter = DurationConverter.Seconds.class,
             description = "After which a simple token ends if it is not used (${DEFAULT-VALUE}).")
     private long ttlSeconds = AuthOptions.DEFAULT.tokenTtl().toSeconds();
 
@@ -40,11 +43,15 @@ final class AuthFlags {
             description = "Write a line of JSON about each request, into up to 10 files of 100 MiB.")
     private @Nullable Path auditLog;
 
-    AuthOptions toOptions(boolean certificateUsers) {
-        int cost = (int)
-                Bounds.within("--bcrypt-cost", bcryptCost, AuthOptions.BCRYPT_COST_MIN, AuthOptions.BCRYPT_COST_MAX);
-        Duration ttl = Duration.ofSeconds(
-                Bounds.within("--auth-token-ttl", ttlSeconds, 1, AuthOptions.TOKEN_TTL_MAX.toSeconds()));
+    AuthOptions toOptions(boolean certificateUsers, Findings findings) {
+        int cost = bcryptCost < AuthOptions.BCRYPT_COST_MIN || bcryptCost > AuthOptions.BCRYPT_COST_MAX
+                ? findings.replaced(
+                        "--bcrypt-cost",
+                        Bounds.atLeast("--bcrypt-cost", bcryptCost, 0),
+                        AuthOptions.DEFAULT.bcryptCost(),
+                        NodeFlags.MEANS_DEFAULT)
+                : (int) bcryptCost;
+        Duration ttl = Duration.ofSeconds(ttlSeconds(findings));
         if (token.equals("simple")) {
             return new AuthOptions(ttl, null, cost, certificateUsers, auditLog);
         }
@@ -63,8 +70,26 @@ final class AuthFlags {
         }
     }
 
+    private long ttlSeconds(Findings findings) {
+        long secondsMax = AuthOptions.TOKEN_TTL_MAX.toSeconds();
+        if (ttlSeconds == 0) {
+            return findings.replaced(
+                    "--auth-token-ttl", 0, AuthOptions.DEFAULT.tokenTtl().toSeconds(), NodeFlags.MEANS_DEFAULT);
+        }
+        return ttlSeconds > secondsMax
+                ? findings.replaced("--auth-token-ttl", ttlSeconds, secondsMax, "it is more than a year")
+                : Bounds.within("--auth-token-ttl", ttlSeconds, 1, secondsMax);
+    }
+
+    /** Whether the keys suit the method shows when the node starts. */
+    Stream<String> faultsOfFiles() {
+        return Stream.of(token.split(" *, *"))
+                .filter(part -> part.matches("(priv|pub)-key=.+"))
+                .flatMap(part -> KeyFileFaults.ofReading(Path.of(part.split("=", 2)[1])));
+    }
+
     private Map<String, String> jwtOptions() {
-        List<String> parts = List.of(token.split(",", -1));
+        List<String> parts = List.of(token.split(" *, *", -1));
         Map<String, String> given = new HashMap<>();
         parts.stream()
                 .map(part -> part.split("=", 2))

@@ -12,6 +12,9 @@ import picocli.CommandLine.Option;
 final class LogLevel {
     private static final List<String> LEVELS = List.of("debug", "info", "warn", "error");
 
+    /** Further levels of etcd. */
+    private static final List<String> ABOVE_ERROR = List.of("dpanic", "panic", "fatal");
+
     @Option(
             names = "--log-level",
             paramLabel = "debug|info|warn|error",
@@ -24,9 +27,17 @@ final class LogLevel {
 
     /** Sets the level of this process. */
     void apply() {
-        if (!LEVELS.contains(level.toLowerCase(Locale.ROOT))) {
+        ((Logger) LoggerFactory.getLogger("io.mandate")).setLevel(level());
+    }
+
+    Level level() {
+        String word = level.toLowerCase(Locale.ROOT);
+        if (ABOVE_ERROR.contains(word)) {
+            return Level.ERROR;
+        }
+        if (!LEVELS.contains(word)) {
             throw new SettingException("--log-level '" + level + "' must be one of " + String.join(", ", LEVELS));
         }
-        ((Logger) LoggerFactory.getLogger("io.mandate")).setLevel(Level.toLevel(level));
+        return Level.toLevel(word);
     }
 }

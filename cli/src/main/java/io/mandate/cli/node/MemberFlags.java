@@ -4,6 +4,7 @@ import io.mandate.cli.support.SettingException;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,9 @@ public final class MemberFlags {
 
     public Path dataDirectory() {
         Path directory = dataDirectory == null ? Path.of(name + ".mandate") : dataDirectory;
+        if (!directory.toString().isBlank() && !Files.isDirectory(directory)) {
+            requireMeant(directory);
+        }
         try {
             NodeOptions.requireDirectory(directory);
         } catch (IllegalArgumentException blank) {
@@ -57,12 +61,34 @@ public final class MemberFlags {
         return directory;
     }
 
+    /** A directory that does not exist begins an empty store. */
+    private void requireMeant(Path directory) {
+        if (directory.startsWith("~")) {
+            throw new SettingException(
+                    "--data-dir '" + directory + "' begins with ~, which only a shell expands: write the whole path");
+        }
+        if (directory.toString().matches("(?s)[\\s\"'].*|.*\\s")) {
+            throw new SettingException("--data-dir '" + directory + "' begins or ends with a blank or a quote: remove"
+                    + " that, or create the directory if this is its name");
+        }
+        if (dataDirectory == null && Files.isDirectory(Path.of(name + ".etcd", "member"))) {
+            throw new SettingException("there is no --data-dir, and this node would serve an empty store beside etcd's "
+                    + name + ".etcd: restore etcd's snapshot, or say --data-dir " + directory);
+        }
+    }
+
+    /** The token only matters while the data directory is empty, so a restart need not repeat it. */
+    void useStoredToken() {
+        InitialCluster.storedToken(dataDirectory == null ? Path.of(name + ".mandate") : dataDirectory, name)
+                .ifPresent(token -> initialClusterToken = token);
+    }
+
     /** The cluster that the flags name; {@code listenPeerUrl} is null for a member that is not started now. */
     public InitialCluster toCluster(@Nullable URI listenPeerUrl) {
         requireName();
         URI advertised = initialAdvertisePeerUrls == null
                 ? listenPeerUrl
-                : NodeFlags.onlyOne("--initial-advertise-peer-urls", initialAdvertisePeerUrls);
+                : FlagUrls.onlyOne("--initial-advertise-peer-urls", initialAdvertisePeerUrls);
         Map<String, URI> cluster = initialCluster == null
                 ? Map.of(name, advertised == null ? NodeFlags.DEFAULTS.listenPeerUrl() : advertised)
                 : parseCluster(initialCluster);
@@ -99,7 +125,7 @@ public final class MemberFlags {
                         + "' is not of the form name=url; for instance n1=http://10.0.0.1:2380");
             }
             URI earlier =
-                    cluster.put(node, NodeFlags.onlyOne("--initial-cluster", List.of(entry.substring(equals + 1))));
+                    cluster.put(node, FlagUrls.onlyOne("--initial-cluster", List.of(entry.substring(equals + 1))));
             if (earlier != null) {
                 throw new SettingException(
                         "--initial-cluster names '" + node + "' twice: Mandate takes one peer URL per node");

@@ -1,8 +1,11 @@
 package io.mandate.cli.node;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mandate.cli.support.Bounds;
 import io.mandate.cli.support.DurationConverter;
 import io.mandate.cli.support.SettingException;
+import io.mandate.cli.support.SizeConverter;
 import io.mandate.server.AutoCompaction;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
@@ -10,12 +13,14 @@ import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.memory.Share;
 import io.mandate.server.raft.RaftSettings;
-import io.mandate.store.etcd.Endpoint;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +34,10 @@ import picocli.CommandLine.Option;
 final class NodeFlags {
     static final NodeOptions DEFAULTS =
             NodeOptions.builder("default", Path.of("default.mandate")).build();
+
+    static final String MEANS_DEFAULT = "in etcd it means the default";
+
+    private static final long PROGRESS_MILLIS_MIN = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeFlags.class);
 
@@ -53,8 +62,22 @@ final class NodeFlags {
             split = ",",
             paramLabel = "URL",
             defaultValue = "http://localhost:2380",
-            description = "URL to listen on for the other nodes (${DEFAULT-VALUE}).")
+            description = "URL to listen on for the other nodes; of several, the advertised one (${DEFAULT-VALUE}).")
     List<String> listenPeerUrls;
+
+    @Option(
+            names = "--listen-client-http-urls",
+            split = ",",
+            paramLabel = "URL",
+            description = "Further URLs to listen on for clients, which are not advertised.")
+    List<String> listenClientHttpUrls = new ArrayList<>();
+
+    @Option(
+            names = "--listen-metrics-urls",
+            split = ",",
+            paramLabel = "URL",
+            description = "URLs that serve only /metrics, /health, /livez and /readyz.")
+    List<String> listenMetricsUrls = new ArrayList<>();
 
     @Option(
             names = "--initial-cluster-state",
@@ -84,6 +107,7 @@ final class NodeFlags {
     @Option(
             names = "--heartbeat-interval",
             paramLabel = "MS",
+            converter = DurationConverter.Millis.class,
             description = "Interval of a leader's heartbeats in milliseconds (a quarter of --election-timeout).")
     @Nullable
     Long heartbeatMillis;
@@ -91,6 +115,7 @@ final class NodeFlags {
     @Option(
             names = "--election-timeout",
             paramLabel = "MS",
+            converter = DurationConverter.Millis.class,
             description = "Milliseconds without a heartbeat after which a node starts an election (${DEFAULT-VALUE}).")
     long electionTimeoutMillis = DEFAULTS.raft().electionTimeoutMillis();
 
@@ -103,6 +128,7 @@ final class NodeFlags {
     @Option(
             names = "--quota-backend-bytes",
             paramLabel = "BYTES",
+            converter = SizeConverter.class,
             defaultValue = "0",
             description = "Size of the data above which writes are refused (0, which means 2 GiB). It is never more "
                     + "than half of the JVM's heap.")
@@ -111,6 +137,7 @@ final class NodeFlags {
     @Option(
             names = "--max-request-bytes",
             paramLabel = "BYTES",
+            converter = SizeConverter.class,
             description = "Size of the largest request accepted (${DEFAULT-VALUE}).")
     long requestBytesMax = DEFAULTS.raft().requestBytesMax();
 
@@ -136,7 +163,7 @@ final class NodeFlags {
     String autoCompactionRetention;
 
     @Option(
-            names = "--experimental-watch-progress-notify-interval",
+            names = {"--watch-progress-notify-interval", "--experimental-watch-progress-notify-interval"},
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             description = "Interval of progress notifications to idle watchers that request them (10m).")
@@ -167,43 +194,77 @@ final class NodeFlags {
     @Mixin
     BackupFlags backup;
 
-    NodeOptions toOptions() {
-        try {
-            URI listenPeerUrl = onlyOne("--listen-peer-urls", listenPeerUrls);
-            InitialCluster cluster = member.toCluster(listenPeerUrl);
-            return NodeOptions.builder(cluster.name(), member.dataDirectory())
-                    .listenClientUrls(urls("--listen-client-urls", listenClientUrls))
-                    .advertiseClientUrls(
-                            advertiseClientUrls == null
-                                    ? List.of()
-                                    : urls("--advertise-client-urls", advertiseClientUrls))
-                    .listenPeerUrl(listenPeerUrl)
-                    .initialCluster(cluster.peerUrls())
-                    .joinExisting(oneOf("--initial-cluster-state", initialClusterState, "new", "existing") == 1)
-                    .initialClusterWait(initialClusterWait)
-                    .clusterToken(cluster.token())
-                    .raft(raft())
-                    .api(new EtcdApiOptions(quotaBytes(), (int)
-                            Bounds.within("--max-txn-ops", transactionOperationsMax, 1, Integer.MAX_VALUE)))
-                    .watches(DEFAULTS.watches()
-                            .withProgressInterval(Duration.ofMillis(Bounds.atLeast(
-                                    "--experimental-watch-progress-notify-interval (in ms)",
-                                    watchProgressInterval.toMillis(),
-                                    100))))
-                    .autoCompaction(autoCompaction())
-                    .clientTls(tls.forClients())
-                    .peerTls(tls.forPeers())
-                    .auth(auth.toOptions(tls.certificateUsers))
-                    .corsOrigins(Set.copyOf(corsOrigins))
-                    .backups(backup.toSchedule())
-                    .forceNewCluster(forceNewCluster)
-                    .build();
-        } catch (IllegalArgumentException wrong) {
-            throw new SettingException(String.valueOf(wrong.getMessage()));
+    /** Null if {@code findings} has got a fault. Each part is checked, whatever is wrong with the others. */
+    @Nullable
+    NodeOptions toOptions(Findings findings) {
+        URI listenPeerUrl = findings.attempt(() -> listenPeerUrl(findings));
+        InitialCluster cluster = findings.attempt(() -> member.toCluster(listenPeerUrl));
+        Path dataDirectory = findings.attempt(member::dataDirectory);
+        NodeOptions.Builder builder =
+                NodeOptions.builder(member.name, dataDirectory == null ? DEFAULTS.dataDirectory() : dataDirectory);
+        List<Supplier<NodeOptions.Builder>> parts = List.of(
+                () -> withClientUrls(builder),
+                () -> builder.listenMetricsUrls(FlagUrls.toListenOn("--listen-metrics-urls", listenMetricsUrls)),
+                () -> builder.joinExisting(
+                        oneOf("--initial-cluster-state", initialClusterState, "new", "existing") == 1),
+                () -> builder.raft(raft(findings)),
+                () -> builder.api(new EtcdApiOptions(quotaBytes(findings), (int)
+                        Bounds.within("--max-txn-ops", transactionOperationsMax, 1, Integer.MAX_VALUE))),
+                () -> builder.watches(DEFAULTS.watches().withProgressInterval(progressInterval(findings))),
+                () -> builder.autoCompaction(autoCompaction()),
+                () -> builder.clientTls(tls.forClients()),
+                () -> builder.peerTls(tls.forPeers()),
+                () -> builder.auth(auth.toOptions(tls.certificateUsers, findings)),
+                () -> builder.backups(backup.toSchedule()));
+        tls.noteUnused(findings);
+        long wrongParts =
+                parts.stream().filter(part -> findings.attempt(part) == null).count();
+        if (wrongParts > 0 || listenPeerUrl == null || cluster == null || dataDirectory == null) {
+            return null;
         }
+        return findings.attempt(builder.listenPeerUrl(listenPeerUrl)
+                .initialCluster(cluster.peerUrls())
+                .initialClusterWait(initialClusterWait)
+                .clusterToken(cluster.token())
+                .corsOrigins(Set.copyOf(corsOrigins))
+                .forceNewCluster(forceNewCluster)::build);
     }
 
-    private RaftSettings raft() {
+    /** What is wrong with the certificates and keys that the settings name, each file judged alone. Reads them. */
+    List<String> faultsOfFiles() {
+        return Stream.concat(tls.faultsOfFiles(), auth.faultsOfFiles())
+                .distinct()
+                .toList();
+    }
+
+    private NodeOptions.Builder withClientUrls(NodeOptions.Builder builder) {
+        List<URI> urls = FlagUrls.toListenOn("--listen-client-urls", listenClientUrls);
+        List<URI> further = FlagUrls.toListenOn("--listen-client-http-urls", listenClientHttpUrls);
+        return builder.listenClientUrls(Stream.concat(urls.stream(), further.stream())
+                        .distinct()
+                        .toList())
+                .advertiseClientUrls(
+                        advertiseClientUrls == null
+                                ? urls
+                                : FlagUrls.of("--advertise-client-urls", advertiseClientUrls));
+    }
+
+    /** Members connect to the advertised URL only, so a node needs no other. */
+    private URI listenPeerUrl(Findings findings) {
+        List<URI> urls = FlagUrls.toListenOn("--listen-peer-urls", listenPeerUrls);
+        if (urls.size() == 1) {
+            return urls.get(0);
+        }
+        URI advertised = requireNonNull(member.toCluster(null).peerUrls().get(member.name));
+        if (!urls.contains(advertised)) {
+            throw new SettingException("--listen-peer-urls has " + urls.size() + " URLs, and none is the advertised "
+                    + advertised + ": keep the one at which the other members reach this node");
+        }
+        findings.ignored("each --listen-peer-urls but " + advertised, "members connect to that URL only", false);
+        return advertised;
+    }
+
+    private RaftSettings raft(Findings findings) {
         int groupCount = (int) Bounds.within("--groups", groups, 1, RaftSettings.GROUPS_MAX);
         Bounds.within(
                 "--election-timeout",
@@ -223,15 +284,46 @@ final class NodeFlags {
                 groupCount,
                 heartbeat,
                 electionTimeoutMillis,
-                Bounds.atLeast("--snapshot-count", snapshotCount, 1),
+                snapshotCount == 0
+                        ? findings.replaced(
+                                "--snapshot-count", 0, DEFAULTS.raft().snapshotCount(), MEANS_DEFAULT)
+                        : Bounds.atLeast("--snapshot-count", snapshotCount, 1),
                 (int) Bounds.within(
                         "--max-request-bytes",
-                        requestBytesMax,
+                        requestBytesMax > RaftSettings.REQUEST_BYTES_LIMIT
+                                ? findings.replaced(
+                                        "--max-request-bytes",
+                                        requestBytesMax,
+                                        RaftSettings.REQUEST_BYTES_LIMIT,
+                                        "no message between nodes is that large")
+                                : requestBytesMax,
                         RaftSettings.REQUEST_BYTES_LEAST,
                         RaftSettings.REQUEST_BYTES_LIMIT));
     }
 
-    private long quotaBytes() {
+    private Duration progressInterval(Findings findings) {
+        long millis = watchProgressInterval.toMillis();
+        if (millis >= PROGRESS_MILLIS_MIN) {
+            return Duration.ofMillis(millis);
+        }
+        String flag = "--watch-progress-notify-interval (in ms)";
+        return Duration.ofMillis(
+                watchProgressInterval.isZero()
+                        ? findings.replaced(
+                                flag, 0, DEFAULTS.watches().progressInterval().toMillis(), MEANS_DEFAULT)
+                        : findings.replaced(flag, millis, PROGRESS_MILLIS_MIN, "it is below etcd's minimum"));
+    }
+
+    private long quotaBytes(Findings findings) {
+        if (quotaBytes < 0) {
+            long fittingBytes =
+                    MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()).bytes(Share.DATA);
+            return findings.replaced(
+                    "--quota-backend-bytes",
+                    quotaBytes,
+                    fittingBytes,
+                    "it means no quota, but the data must fit the heap");
+        }
         if (quotaBytes != 0 && quotaBytes < groups) {
             throw new SettingException("--quota-backend-bytes " + quotaBytes + " must be " + groups
                     + " or more, or 0 for the default of " + DEFAULTS.api().quotaBytes());
@@ -274,33 +366,11 @@ final class NodeFlags {
         return retention.isZero() ? AutoCompaction.OFF : new AutoCompaction.Periodic(retention);
     }
 
-    private static int oneOf(String flag, String value, String... allowed) {
+    static int oneOf(String flag, String value, String... allowed) {
         int index = List.of(allowed).indexOf(value);
         if (index < 0) {
             throw new SettingException(flag + " '" + value + "' must be one of " + String.join(", ", allowed));
         }
         return index;
-    }
-
-    static URI onlyOne(String flag, List<String> values) {
-        List<URI> urls = urls(flag, values);
-        if (urls.size() != 1) {
-            throw new SettingException(flag + " has " + urls.size() + " URLs: Mandate takes one peer URL per node");
-        }
-        return urls.get(0);
-    }
-
-    /** In the forms in which clients name endpoints too. */
-    private static List<URI> urls(String flag, List<String> values) {
-        List<Endpoint> endpoints;
-        try {
-            endpoints = Endpoint.parseAll(values);
-        } catch (IllegalArgumentException refused) {
-            throw new SettingException(flag + ": " + refused.getMessage());
-        }
-
-        return endpoints.stream()
-                .map(endpoint -> URI.create(endpoint.toString()))
-                .toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.mandate.cli.node;
 
 import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.support.Logging;
 import io.mandate.cli.support.NodeException;
 import io.mandate.cli.support.NonBlockingOutput;
 import io.mandate.server.Node;
@@ -43,20 +44,27 @@ final class NodeRun {
                         },
                         "shutdown"));
         node.ready()
-                .thenRunAsync(() -> System.out.println("ready to serve client requests name=" + options.name()
-                        + " client-urls=" + options.listenClientUrls()));
+                .thenRunAsync(() -> System.out.println(Logging.line(
+                        "info",
+                        "",
+                        "ready to serve client requests name=" + options.name() + " client-urls="
+                                + options.listenClientUrls())));
         node.failure().thenAccept(why -> {
-            System.err.println("mandate: the node has failed and is stopping: " + why);
+            tell("the node has failed and is stopping: " + why);
             log.drain(LAST_LINES_MILLIS_MAX);
             Runtime.getRuntime().halt(ExitCode.FAILED);
         });
         node.removal().thenAccept(why -> {
-            System.err.println("mandate: this node is no member any more and is stopping: " + why
+            tell("this node is no member any more and is stopping: " + why
                     + ". Its data are not needed: to let it take part again, add it with 'mandate member add', empty"
                     + " its --data-dir, and start it with --initial-cluster-state existing");
             end.complete(ExitCode.REMOVED);
         });
         return end.join();
+    }
+
+    private static void tell(String reasonToEnd) {
+        System.err.println(Logging.line("fatal", "mandate: ", reasonToEnd));
     }
 
     /** The process ends even if a thread is stuck that the node waits for: what it has acknowledged is on the disk. */
@@ -66,7 +74,7 @@ final class NodeRun {
                 .completeOnTimeout(false, STOP_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();
         if (!stopped) {
-            System.err.println("mandate: the node has not stopped within " + STOP_SECONDS_MAX + " s, and ends now");
+            tell("the node has not stopped within " + STOP_SECONDS_MAX + " s, and ends now");
         }
     }
 }

@@ -1,19 +1,28 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.LiteralArguments;
+import io.mandate.cli.support.Logging;
+import io.mandate.cli.support.NodeException;
 import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.WrongValue;
 import io.mandate.server.NodeOptions;
+import io.mandate.server.meter.Quoted;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Stack;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** {@code mandate server}: runs a node until SIGTERM or SIGINT. */
@@ -21,12 +30,15 @@ import picocli.CommandLine.Spec;
         name = "server",
         description = {
             "Run a node of a store. The flags are etcd's. Each can also be set by an environment variable "
-                    + "(--data-dir by MANDATE_DATA_DIR) or in a YAML file (data-dir: ...), in this order of precedence."
+                    + "(--data-dir by MANDATE_DATA_DIR), in a YAML file (data-dir: ...) or by etcd's variable "
+                    + "(ETCD_DATA_DIR), in this order of precedence. Other flags of etcd are ignored with a line in "
+                    + "the log, or refused with the reason."
         },
+        abbreviateSynopsis = true,
+        preprocessor = ServerCommand.Unparsed.class,
         mixinStandardHelpOptions = true)
 public final class ServerCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
+    private final List<String> arguments = new ArrayList<>();
 
     @Mixin
     private NodeFlags flags;
@@ -34,34 +46,104 @@ public final class ServerCommand implements Callable<Integer> {
     @Mixin
     private final LogLevel logLevel = new LogLevel("info");
 
-    @Option(names = "--config-file", paramLabel = "FILE", description = "YAML file with settings of the same names.")
+    @Option(names = "--log-format", paramLabel = "console|json", description = "The form of log lines (console).")
+    private String logFormat = "console";
+
+    @SuppressWarnings("unused") // SettingSources has read the file before this is set.
+    @Option(
+            names = "--config-file",
+            paramLabel = "FILE",
+            description = "YAML file with settings of the same names ($$MANDATE_CONFIG_FILE).")
     private @Nullable Path configFile;
 
-    /**
-     * Runs the node. The first parse of the command line only finds the file; the second one has the settings of
-     * environment and file as defaults.
-     */
-    @Override
-    public Integer call() {
-        String fileByEnvironment = System.getenv(SettingSources.PREFIX + "CONFIG_FILE");
-        Path file = configFile == null && fileByEnvironment != null ? Path.of(fileByEnvironment) : configFile;
-        ServerCommand complete = new ServerCommand();
-        SettingSources sources = SettingSources.read(spec, System.getenv(), file);
-        return NodeRun.untilStopped(complete.options(sources, spec.commandLine().getParseResult()));
+    /** Keeps the arguments from picocli, which knows neither Go's forms nor the other sources. */
+    static final class Unparsed implements IParameterPreprocessor {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli's signature
+        public boolean preprocess(Stack<String> words, CommandSpec spec, ArgSpec none, Map<String, Object> info) {
+            ServerCommand command = (ServerCommand) spec.userObject();
+            List<String> help = IntStream.range(0, words.size())
+                    .filter(index -> isHelp(words.get(index), index + 1 < words.size() ? words.get(index + 1) : ""))
+                    .mapToObj(words::get)
+                    .map(word -> word.replaceFirst("^-(?=\\w\\w)", "--"))
+                    .limit(1)
+                    .toList();
+            if (!command.isMerged) {
+                while (!words.isEmpty()) {
+                    command.arguments.add(words.pop());
+                }
+                words.addAll(help);
+            }
+            return false;
+        }
+
+        /** After a flag, {@code -version} may be its value. */
+        private static boolean isHelp(String word, String before) {
+            return word.matches("-h|-V|--?help|--version") || (word.equals("-version") && !before.matches("--[^=]+"));
+        }
     }
 
-    private NodeOptions options(SettingSources sources, ParseResult given) {
-        CommandLine reparsed = LiteralArguments.of(new CommandLine(this).setDefaultValueProvider(sources));
-        try {
-            reparsed.parseArgs(given.originalArgs().stream().skip(1).toArray(String[]::new));
-            logLevel.apply();
-            return flags.toOptions();
-        } catch (ParameterException wrong) {
-            String reason = WrongValue.reason(wrong).orElse(String.valueOf(wrong.getMessage()));
-            throw new SettingException(sources.withOrigins(reason, given::hasMatchedOption));
-        } catch (SettingException wrong) {
-            throw new SettingException(
-                    sources.withOrigins(String.valueOf(wrong.getMessage()), given::hasMatchedOption));
+    /** Whether this instance gets the merged settings, and not a user's command line. */
+    private boolean isMerged;
+
+    @Spec
+    void describe(CommandSpec spec) {
+        ServerHelp.install(spec);
+    }
+
+    @Override
+    public Integer call() {
+        ServerCommand merged = new ServerCommand();
+        Configuration configuration = merged.configure(arguments, System.getenv());
+        merged.logLevel.apply();
+        Logger log = LoggerFactory.getLogger(ServerCommand.class);
+        for (Findings.Ignored ignored : configuration.ignored) {
+            log.atLevel(ignored.suspicious() ? Level.WARN : Level.INFO)
+                    .log(
+                            "setting-ignored setting={} cause={}",
+                            Quoted.of(ignored.origin()),
+                            Quoted.of(ignored.cause()));
         }
+        try {
+            return NodeRun.untilStopped(configuration.options);
+        } catch (NodeException refused) {
+            throw merged.withFaultsOfFiles(refused);
+        }
+    }
+
+    /** A start ends at its first fault. A start that succeeds reads no file twice. */
+    private NodeException withFaultsOfFiles(NodeException refused) {
+        String first = String.valueOf(refused.getMessage());
+        return new NodeException(flags.faultsOfFiles().stream()
+                .filter(fault -> !first.contains(fault))
+                .reduce(first, (told, fault) -> told + "\n" + fault));
+    }
+
+    record Configuration(NodeOptions options, List<Findings.Ignored> ignored) {}
+
+    /**
+     * Reads all sources into this instance.
+     *
+     * @throws SettingException with all faults
+     */
+    Configuration configure(List<String> words, Map<String, String> environment) {
+        isMerged = true;
+        SettingSources sources = SettingSources.into(this, words, environment);
+        if (logFormat.equals("json")) {
+            // Before anything is logged or refused.
+            Logging.asJson();
+        }
+        Findings findings = sources.findings();
+        findings.attempt(logLevel::level);
+        findings.attempt(() -> NodeFlags.oneOf("--log-format", logFormat, "console", "json"));
+        if (!sources.has("initial-cluster-token")) {
+            flags.member.useStoredToken();
+        }
+        NodeOptions options = flags.toOptions(findings);
+        if (findings.hasFault()) {
+            flags.faultsOfFiles().forEach(findings::fault);
+        }
+        findings.requireNoFault(sources::withOrigins);
+        return new Configuration(Objects.requireNonNull(options), findings.ignored());
     }
 }

@@ -1,156 +1,154 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.SecurityOptions;
+import io.mandate.cli.node.Setting.Shape;
+import io.mandate.cli.node.Setting.Source;
+import io.mandate.cli.support.LiteralArguments;
 import io.mandate.cli.support.SettingException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import io.mandate.cli.support.Switches;
+import io.mandate.cli.support.WrongValue;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.error.YAMLException;
-import picocli.CommandLine.IDefaultValueProvider;
-import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /**
- * Settings from the environment and from a YAML file, with the names of the flags: {@code MANDATE_DATA_DIR} or
- * {@code data-dir}. The command line takes precedence over the environment, and the environment over the file. An
- * unknown name is an error in each of them.
+ * A node's settings from all their sources. Each name gets one value, by the precedence of {@link Source}, before any
+ * is converted.
  */
-final class SettingSources implements IDefaultValueProvider {
-    static final String PREFIX = "MANDATE_";
-
-    /** Variables of the launcher and of the client commands, which are not settings of a node. */
-    private static final Set<String> OTHER_VARIABLES = Set.of(
-            "MANDATE_ENDPOINTS",
-            "MANDATE_STORE",
-            "MANDATE_DRIVERS",
-            "MANDATE_JAVA_OPTS",
-            "MANDATE_CONFIG_FILE",
-            "MANDATE_DEBUG");
-
-    /** Kubernetes gives every pod such variables for each service whose name begins with "mandate". */
-    private static final Pattern SERVICE_LINK = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT(_\\d+_.+)?)");
-
+final class SettingSources {
     private static final Pattern FLAG = Pattern.compile("--[a-z][a-z-]*[a-z]");
 
-    private final Map<String, Setting> settings;
+    /** The defaults of these would begin a new store, or admit all origins. */
+    private static final Set<String> KEPT_IF_EMPTY = Set.of("data-dir", "name", "initial-cluster-token", "cors");
 
-    /** A value, and where it was found. */
-    private record Setting(String value, String origin) {}
+    private final CommandLine command;
+    private final SettingNames names;
+    private final Findings findings = new Findings();
+    private final Map<String, Setting> settings = new LinkedHashMap<>();
 
-    private SettingSources(Map<String, Setting> settings) {
-        this.settings = settings;
+    private SettingSources(CommandLine command) {
+        this.command = command;
+        this.names = new SettingNames(command.getCommandSpec());
     }
 
-    /**
-     * Adds to a message where the flags that it names were set.
-     *
-     * @param given whether the command line has this flag, which then takes precedence
-     */
-    String withOrigins(String message, Predicate<String> given) {
-        Set<String> origins = new LinkedHashSet<>();
-        FLAG.matcher(message).results().map(MatchResult::group).forEach(flag -> {
-            Setting setting = settings.get(flag.substring(2));
-            if (setting != null && !given.test(flag)) {
-                origins.add(flag + " is set by " + setting.origin());
+    /** Sets the options of {@code flags}. It throws no fault of the configuration, but adds it to the findings. */
+    static SettingSources into(Object flags, List<String> arguments, Map<String, String> environment) {
+        SettingSources sources = new SettingSources(LiteralArguments.of(new CommandLine(flags)));
+        sources.merge(arguments, environment);
+        sources.convert();
+        return sources;
+    }
+
+    Findings findings() {
+        return findings;
+    }
+
+    private void merge(List<String> arguments, Map<String, String> environment) {
+        List<Setting> all = new ArrayList<>(SettingVariables.read(environment, names, findings));
+        all.addAll(SettingArguments.read(arguments, names, findings));
+        all.removeIf(this::isUnset);
+        all.sort(Comparator.comparing(Setting::source));
+        all.stream()
+                .filter(setting -> setting.name().equals("config-file"))
+                .reduce((earlier, later) -> later)
+                .ifPresent(file -> all.addAll(SettingsFile.read(Path.of(file.value()), names, findings)));
+        all.removeIf(this::isUnset);
+        all.sort(Comparator.comparing(Setting::source));
+        all.forEach(setting -> settings.merge(setting.name(), setting, this::later));
+    }
+
+    private boolean isUnset(Setting setting) {
+        boolean isUnset = setting.value().isEmpty()
+                && (setting.source() == Source.ETCD_VARIABLE || !KEPT_IF_EMPTY.contains(setting.name()));
+        if (isUnset && setting.source() != Source.ETCD_VARIABLE) {
+            findings.ignored(setting.origin(), "it is empty", setting.source() != Source.FILE);
+        }
+        return isUnset;
+    }
+
+    /** Repeated flags of a list add up. Otherwise the later setting counts, as in etcd. */
+    private Setting later(Setting earlier, Setting later) {
+        if (earlier.source() == Source.FLAG
+                && shapeOf(later) == Shape.LIST
+                && names.flagOf(later.name()).isPresent()) {
+            return later.with(earlier.value() + "," + later.value());
+        }
+        boolean isSurprising = earlier.source() == later.source() || earlier.source() == Source.ETCD_VARIABLE;
+        if (isSurprising && !earlier.value().equals(later.value())) {
+            findings.ignored(earlier.origin(), "the later " + later.origin() + " takes precedence", true);
+        }
+        return later;
+    }
+
+    private Shape shapeOf(Setting setting) {
+        return names.shapeOf(setting.name()).orElseThrow();
+    }
+
+    private void convert() {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (Setting given : settings.values()) {
+            normalized(given)
+                    .ifPresent(setting -> names.flagOf(setting.name())
+                            .ifPresentOrElse(flag -> values.put(flag, setting.value()), () -> judgeUnserved(setting)));
+        }
+        command.setAllowOptionsAsOptionParameters(true).setUnmatchedOptionsAllowedAsOptionParameters(true);
+        // picocli ends at the first value that it cannot convert. The others are tried again without that one.
+        while (true) {
+            try {
+                command.parseArgs(values.entrySet().stream()
+                        .map(flag -> flag.getKey() + "=" + flag.getValue())
+                        .toArray(String[]::new));
+                return;
+            } catch (ParameterException wrong) {
+                String reason = WrongValue.reason(wrong).orElse(String.valueOf(wrong.getMessage()));
+                if (!(wrong.getArgSpec() instanceof OptionSpec option) || values.remove(option.longestName()) == null) {
+                    throw new SettingException(withOrigins(reason));
+                }
+                findings.fault(reason);
             }
-        });
+        }
+    }
+
+    private void judgeUnserved(Setting setting) {
+        EtcdFlag.named(setting.name()).orElseThrow().judge(setting, findings);
+    }
+
+    private Optional<Setting> normalized(Setting setting) {
+        return switch (shapeOf(setting)) {
+            case TEXT -> Optional.of(setting);
+            case NUMBER -> Optional.of(setting.with(setting.value().strip()));
+            case LIST ->
+                setting.items().isEmpty() && !KEPT_IF_EMPTY.contains(setting.name())
+                        ? Optional.empty()
+                        : Optional.of(setting.with(String.join(",", setting.items())));
+            case SWITCH ->
+                Optional.ofNullable(findings.attempt(() -> Switches.isOn("--" + setting.name(), setting.value())))
+                        .map(isOn -> setting.with(isOn.toString()));
+        };
+    }
+
+    /** Adds to a message where the flags that it names were set, unless on the command line. */
+    String withOrigins(String message) {
+        List<String> origins = FLAG.matcher(message)
+                .results()
+                .map(flag -> flag.group().substring(2))
+                .distinct()
+                .flatMap(name -> Optional.ofNullable(settings.get(SettingNames.canonical(name))).stream())
+                .filter(setting -> setting.source() != Source.FLAG)
+                .map(setting -> "--" + setting.name() + " is set by " + setting.origin())
+                .toList();
         return origins.isEmpty() ? message : message + " (" + String.join(", ", origins) + ")";
     }
 
-    /**
-     * Reads both sources for the options of {@code command}.
-     *
-     * @param file a YAML mapping of setting names to values, or null for none
-     */
-    static SettingSources read(CommandSpec command, Map<String, String> environment, @Nullable Path file) {
-        Set<String> known = command.options().stream()
-                .map(option -> option.longestName().substring(2))
-                .collect(Collectors.toCollection(TreeSet::new));
-        Map<String, Setting> settings = new LinkedHashMap<>();
-        if (file != null) {
-            readFile(file, known, settings);
-        }
-        environment.forEach((variable, value) -> {
-            if (variable.startsWith(PREFIX)
-                    && !OTHER_VARIABLES.contains(variable)
-                    && !SecurityOptions.VARIABLES.contains(variable)) {
-                String name = variable.substring(PREFIX.length())
-                        .toLowerCase(Locale.ROOT)
-                        .replace('_', '-');
-                if (!environment.containsKey("KUBERNETES_SERVICE_HOST")
-                        || !SERVICE_LINK.matcher(variable).matches()) {
-                    requireKnown(name, "environment variable " + variable, known);
-                }
-                settings.put(name, new Setting(value, "environment variable " + variable));
-            }
-        });
-        return new SettingSources(settings);
-    }
-
-    private static void readFile(Path file, Set<String> known, Map<String, Setting> settings) {
-        Object content;
-        try {
-            content = new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(file));
-        } catch (NoSuchFileException missing) {
-            throw new SettingException("--config-file " + file + " cannot be read: there is no such file");
-        } catch (IOException unreadable) {
-            throw new SettingException("--config-file " + file + " cannot be read: " + unreadable);
-        } catch (YAMLException malformed) {
-            throw new SettingException("--config-file " + file + " is not YAML: " + malformed.getMessage());
-        }
-        if (content == null) {
-            return;
-        }
-        if (!(content instanceof Map<?, ?> mapping)) {
-            throw new SettingException("--config-file " + file + " must be a mapping of setting names to values");
-        }
-        mapping.forEach((key, value) -> {
-            String name = String.valueOf(key);
-            requireKnown(name, "setting '" + name + "' in " + file, known);
-            if (value == null || value instanceof Map || (value instanceof List<?> list && list.contains(null))) {
-                throw new SettingException(
-                        "setting '" + name + "' in " + file + " is " + value + ": give it a value, or remove the line");
-            }
-            settings.put(
-                    name,
-                    new Setting(
-                            value instanceof List<?> list
-                                    ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
-                                    : String.valueOf(value),
-                            "'" + name + "' in " + file));
-        });
-    }
-
-    private static void requireKnown(String name, String where, Set<String> known) {
-        if (!known.contains(name)) {
-            throw new SettingException(
-                    where + " is not a setting of Mandate; the settings are: " + String.join(", ", known));
-        }
-    }
-
-    @Override
-    public @Nullable String defaultValue(ArgSpec argument) {
-        Setting setting = argument instanceof OptionSpec option
-                ? settings.get(option.longestName().substring(2))
-                : null;
-        // In defaults picocli reads ${...} as a variable, and $$ as $.
-        return setting == null ? null : setting.value().replace("$", "$$");
+    boolean has(String name) {
+        return settings.containsKey(name);
     }
 }

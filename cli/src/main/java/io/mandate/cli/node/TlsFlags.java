@@ -1,10 +1,12 @@
 package io.mandate.cli.node;
 
 import io.mandate.cli.support.SettingException;
+import io.mandate.server.tls.KeyFileFaults;
 import io.mandate.server.tls.TlsOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -53,6 +55,15 @@ final class TlsFlags {
 
     @Option(names = "--peer-key-file", paramLabel = "FILE", description = "Its private key.")
     private @Nullable Path peerKey;
+
+    @Option(
+            names = "--peer-client-cert-file",
+            paramLabel = "FILE",
+            description = "The certificate with which this node connects to other members (--peer-cert-file).")
+    private @Nullable Path connectingCertificate;
+
+    @Option(names = "--peer-client-key-file", paramLabel = "FILE", description = "Its private key.")
+    private @Nullable Path connectingKey;
 
     @Option(
             names = "--peer-trusted-ca-file",
@@ -114,7 +125,8 @@ final class TlsFlags {
                 certificate,
                 key,
                 selfSigned,
-                authorities == null ? null : new TlsOptions.Trust(authorities, revoked, hostNames, List.of()));
+                authorities == null ? null : new TlsOptions.Trust(authorities, revoked, hostNames, List.of()),
+                null);
     }
 
     @Nullable
@@ -134,7 +146,39 @@ final class TlsFlags {
                 peerSelfSigned,
                 peerAuthorities == null
                         ? null
-                        : new TlsOptions.Trust(peerAuthorities, peerRevoked, peerHostNames, peerCommonNames));
+                        : new TlsOptions.Trust(peerAuthorities, peerRevoked, peerHostNames, peerCommonNames),
+                connecting());
+    }
+
+    void noteUnused(Findings findings) {
+        if (!cipherSuites.isEmpty()
+                && certificate == null
+                && peerCertificate == null
+                && !selfSigned
+                && !peerSelfSigned) {
+            findings.ignored("--cipher-suites", "no port has TLS", true);
+        }
+    }
+
+    Stream<String> faultsOfFiles() {
+        return Stream.of(
+                        KeyFileFaults.ofPair(certificate, key),
+                        KeyFileFaults.ofTrust(authorities, revoked),
+                        KeyFileFaults.ofPair(peerCertificate, peerKey),
+                        KeyFileFaults.ofPair(connectingCertificate, connectingKey),
+                        KeyFileFaults.ofTrust(peerAuthorities, peerRevoked))
+                .flatMap(faults -> faults);
+    }
+
+    private TlsOptions.@Nullable KeyFiles connecting() {
+        if (connectingCertificate == null && connectingKey == null) {
+            return null;
+        }
+        if (connectingCertificate == null || connectingKey == null || peerCertificate == null) {
+            throw new SettingException(
+                    "--peer-client-cert-file and --peer-client-key-file go together, and need --peer-cert-file");
+        }
+        return new TlsOptions.KeyFiles(connectingCertificate, connectingKey);
     }
 
     /** etcd would trust the public authorities, which sign for everybody. */
@@ -150,7 +194,8 @@ final class TlsFlags {
             @Nullable Path chain,
             @Nullable Path privateKey,
             boolean automatic,
-            TlsOptions.@Nullable Trust trust) {
+            TlsOptions.@Nullable Trust trust,
+            TlsOptions.@Nullable KeyFiles connecting) {
         List<String> protocols = protocols();
         if (chain == null && privateKey == null && !automatic && trust == null) {
             return null;
@@ -162,7 +207,7 @@ final class TlsFlags {
         List<String> suites = cipherSuites.stream()
                 .map(suite -> suite.endsWith("POLY1305") ? suite + "_SHA256" : suite)
                 .toList();
-        return new TlsOptions(chain, privateKey, trust, protocols, suites);
+        return new TlsOptions(chain, privateKey, trust, protocols, suites, connecting);
     }
 
     private List<String> protocols() {

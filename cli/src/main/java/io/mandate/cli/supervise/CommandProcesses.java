@@ -1,6 +1,7 @@
 package io.mandate.cli.supervise;
 
 import io.mandate.cli.support.CallerLocale;
+import io.mandate.cli.support.DroppedVariables;
 import io.mandate.cli.support.SettingException;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,6 +63,7 @@ final class CommandProcesses implements AutoCloseable {
         Optional<Watchdog> watchdog = Watchdog.start(tools, run, orphansPatience, inSession, isTied);
         String signal = watchdog.isPresent() ? "TERM" : "KILL";
         ProcessBuilder builder = new ProcessBuilder(tools.start(command, signal, inSession)).inheritIO();
+        DroppedVariables.restore(builder.environment());
         CallerLocale.restore(builder.environment());
         builder.environment().putAll(environment);
         // A run within another run ends with both.

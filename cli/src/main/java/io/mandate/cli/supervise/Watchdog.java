@@ -1,5 +1,6 @@
 package io.mandate.cli.supervise;
 
+import io.mandate.election.spi.retry.LogText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -61,7 +62,7 @@ final class Watchdog implements AutoCloseable {
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start()));
         } catch (IOException unusable) {
-            LOG.warn("watchdog-not-started cause=\"{}\"", unusable.getMessage());
+            LOG.warn("watchdog-not-started cause=\"{}\"", LogText.escaped(unusable.getMessage()));
             return Optional.empty();
         }
     }

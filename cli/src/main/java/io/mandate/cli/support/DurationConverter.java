@@ -1,19 +1,52 @@
 package io.mandate.cli.support;
 
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Durations as etcd's flags write them: {@code 500ms}, {@code 10s}, {@code 1h30m}. A bare number counts seconds. A
- * hundred years at most, so that nanoseconds fit into a long with room to add.
+ * Durations in the forms of Go ({@code 500ms}, {@code 1.5s}, {@code 1h30m}), with days ({@code 7d}), and of ISO 8601
+ * ({@code PT90M}). A bare number counts seconds. A hundred years at most, so that nanoseconds fit into a long with room
+ * to add.
  */
 public final class DurationConverter implements ITypeConverter<Duration> {
     static final Duration MAX = Duration.ofDays(36_500);
 
-    private static final Pattern PART = Pattern.compile("(\\d{1,12})(ms|s|m|h)");
+    private static final Pattern PART =
+            Pattern.compile("(\\d{1,19}(?:\\.\\d{0,19})?|\\.\\d{1,19})(ns|[uµμ]s|ms|s|m|h|d)");
+
+    /** For options that count milliseconds, unless the value has a unit. */
+    public static final class Millis implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return text.matches("[+-]?\\d{1,18}")
+                    ? Long.parseLong(text)
+                    : whole(text, Duration.ofMillis(1), "milliseconds");
+        }
+    }
+
+    /** For options that count seconds, unless the value has a unit. */
+    public static final class Seconds implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return text.matches("[+-]?\\d{1,18}")
+                    ? Long.parseLong(text)
+                    : whole(text, Duration.ofSeconds(1), "seconds");
+        }
+    }
+
+    private static long whole(String text, Duration unit, String units) {
+        long nanos = new DurationConverter().convert(text).toNanos();
+        if (nanos % unit.toNanos() != 0) {
+            throw new TypeConversionException("'" + text + "' must be a whole number of " + units);
+        }
+        return nanos / unit.toNanos();
+    }
 
     @Override
     public Duration convert(String text) {
@@ -31,33 +64,53 @@ public final class DurationConverter implements ITypeConverter<Duration> {
      */
     public static Duration parse(String text) {
         if (text.matches("\\d{1,12}")) {
-            return bounded(text, Duration.ofSeconds(Long.parseLong(text)));
+            return bounded(text, new BigDecimal(text).multiply(nanosOf("s")));
+        }
+        if (text.matches("(?i)P[^-]*")) {
+            try {
+                Duration iso = Duration.parse(text);
+                return bounded(text, BigDecimal.valueOf(iso.getSeconds()).multiply(nanosOf("s")))
+                        .plusNanos(iso.getNano());
+            } catch (DateTimeParseException other) {
+                throw unreadable(text);
+            }
         }
         Matcher parts = PART.matcher(text);
-        Duration sum = Duration.ZERO;
-        int read = 0;
+        BigDecimal nanos = BigDecimal.ZERO;
+        int start = text.startsWith("+") ? 1 : 0;
+        int read = start;
         while (parts.find() && parts.start() == read) {
-            long count = Long.parseLong(parts.group(1));
-            Duration part = switch (parts.group(2)) {
-                case "ms" -> Duration.ofMillis(count);
-                case "s" -> Duration.ofSeconds(count);
-                case "m" -> Duration.ofMinutes(count);
-                default -> Duration.ofHours(count);
-            };
-            sum = sum.plus(bounded(text, part));
+            nanos = nanos.add(new BigDecimal(parts.group(1)).multiply(nanosOf(parts.group(2))));
             read = parts.end();
         }
-        if (read == 0 || read < text.length()) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not a duration: write for instance 500ms, 10s, 5m or 1h30m");
+        if (read == start || read < text.length()) {
+            throw unreadable(text);
         }
-        return bounded(text, sum);
+        return bounded(text, nanos);
     }
 
-    private static Duration bounded(String text, Duration duration) {
-        if (duration.compareTo(MAX) > 0) {
+    private static IllegalArgumentException unreadable(String text) {
+        return new IllegalArgumentException(
+                "'" + text + "' is not a duration: write for instance 500ms, 1.5s, 5m or 1h30m");
+    }
+
+    private static BigDecimal nanosOf(String unit) {
+        TimeUnit named = switch (unit) {
+            case "ns" -> TimeUnit.NANOSECONDS;
+            case "ms" -> TimeUnit.MILLISECONDS;
+            case "s" -> TimeUnit.SECONDS;
+            case "m" -> TimeUnit.MINUTES;
+            case "h" -> TimeUnit.HOURS;
+            case "d" -> TimeUnit.DAYS;
+            default -> TimeUnit.MICROSECONDS;
+        };
+        return BigDecimal.valueOf(named.toNanos(1));
+    }
+
+    private static Duration bounded(String text, BigDecimal nanos) {
+        if (nanos.compareTo(BigDecimal.valueOf(MAX.toNanos())) > 0) {
             throw new IllegalArgumentException("'" + text + "' is longer than " + MAX.toHours() + "h, a hundred years");
         }
-        return duration;
+        return Duration.ofNanos(nanos.longValue());
     }
 }

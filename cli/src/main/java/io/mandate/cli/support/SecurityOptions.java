@@ -2,6 +2,7 @@ package io.mandate.cli.support;
 
 import io.mandate.store.etcd.EtcdSecurity;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -62,7 +63,7 @@ public final class SecurityOptions {
     @Option(names = "--insecure-skip-tls-verify", description = "Use TLS, and accept every certificate of the store.")
     private @Nullable Boolean unverified;
 
-    private static String variable(String option) {
+    static String variable(String option) {
         return "MANDATE_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
@@ -74,12 +75,15 @@ public final class SecurityOptions {
     private static boolean flag(
             @Nullable Boolean given, String option, Map<String, String> environment, boolean otherwise) {
         String value = value(given, option, environment);
-        return switch (value.toLowerCase(Locale.ROOT)) {
-            case "" -> otherwise;
-            case "true", "1" -> true;
-            case "false", "0" -> false;
-            default -> throw new SettingException(variable(option) + " '" + value + "' must be true or false");
-        };
+        return value.isEmpty() ? otherwise : Switches.isOn(variable(option), value);
+    }
+
+    boolean isLoginGiven() {
+        return user != null || password != null;
+    }
+
+    boolean skipsVerification(Map<String, String> environment) {
+        return flag(unverified, "insecure-skip-tls-verify", environment, false);
     }
 
     /** Whether the command line has one of these options. */
@@ -88,9 +92,23 @@ public final class SecurityOptions {
                 .anyMatch(Objects::nonNull);
     }
 
+    /** What the command line and the environment set, by the names of the options. */
+    Map<String, String> values(Map<String, String> environment) {
+        Map<String, String> values = new HashMap<>(Map.of(
+                "cacert", value(authorities, "cacert", environment),
+                "cert", value(certificate, "cert", environment),
+                "key", value(key, "key", environment),
+                "user", value(user, "user", environment),
+                "password", value(password, "password", environment),
+                "insecure-transport", value(plain, "insecure-transport", environment),
+                "insecure-skip-tls-verify", value(unverified, "insecure-skip-tls-verify", environment)));
+        values.values().removeIf(String::isEmpty);
+        return values;
+    }
+
     boolean requiresTls(Map<String, String> environment) {
         return !flag(plain, "insecure-transport", environment, true)
-                || flag(unverified, "insecure-skip-tls-verify", environment, false)
+                || skipsVerification(environment)
                 || !value(authorities, "cacert", environment).isEmpty()
                 || !value(certificate, "cert", environment).isEmpty();
     }
@@ -99,7 +117,7 @@ public final class SecurityOptions {
     EtcdSecurity addTo(EtcdSecurity ofAddress, Map<String, String> environment) {
         EtcdSecurity security = ofAddress;
         String trusted = value(authorities, "cacert", environment);
-        if (flag(unverified, "insecure-skip-tls-verify", environment, false)) {
+        if (skipsVerification(environment)) {
             security = security.withoutVerification();
         } else if (!trusted.isEmpty()) {
             security = security.withAuthorities(Path.of(trusted));

@@ -16,6 +16,11 @@ public final class Table {
 
     /** The lines without any style. */
     public static List<String> plain(List<String> headings, List<List<String>> rows) {
+        return plain(headings, rows, 2);
+    }
+
+    /** The lines without any style, with so many blanks between columns. */
+    public static List<String> plain(List<String> headings, List<List<String>> rows, int gap) {
         List<List<String>> all = new ArrayList<>(rows);
         all.add(0, headings);
         int[] widths = new int[headings.size()];
@@ -24,13 +29,13 @@ public final class Table {
                 widths[i] = Math.max(widths[i], row.get(i).length());
             }
         }
-        return all.stream().map(row -> line(row, widths)).toList();
+        return all.stream().map(row -> line(row, widths, gap)).toList();
     }
 
-    private static String line(List<String> row, int[] widths) {
+    private static String line(List<String> row, int[] widths, int gap) {
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < widths.length - 1; i++) {
-            line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length() + 2));
+            line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length() + gap));
         }
         return line.append(row.get(widths.length - 1)).toString();
     }

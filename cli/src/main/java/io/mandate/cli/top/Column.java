@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The figures of a node, in the order in which they are printed. */
 enum Column {
-    WRITES("WRITE/S", "writesPerSecond", 0),
-    READS("READ/S", "readsPerSecond", 0),
+    WRITES("WR/S", "writesPerSecond", 0),
+    READS("RD/S", "readsPerSecond", 0),
     P50("P50", "latencyP50Millis", 1),
     P99("P99", "latencyP99Millis", 1),
     BATCH("BATCH", "writesPerForce", 1),
     FORCE("FORCE", "forceMillis", 1),
     LAG("LAG", "lag", 0),
-    LEASES("LEASES", "leases", 0),
+    LEASES("LEASE", "leases", 0),
     WATCHERS("WATCH", "watchers", 0),
     ELECTIONS("ELECT", "elections", 0),
-    CHANGES("CHANGES", "leaderChanges", 0);
+    CHANGES("CHG", "leaderChanges", 0);
 
     private static final String APPLIES = "etcd_server_apply_duration_seconds_count";
     private static final String FORCES = "etcd_disk_wal_fsync_duration_seconds";

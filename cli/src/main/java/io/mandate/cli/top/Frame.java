@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 /** The figures of all nodes at one moment. */
 public final class Frame {
     /** Room for usual values, so that columns stay in their places from frame to frame. */
-    private static final int FIGURE_WIDTH_MIN = 5;
+    private static final int FIGURE_WIDTH_MIN = 4;
+
+    /** With one blank between columns, a table with names of nine letters fits into 80. */
+    private static final int GAP = 1;
 
     private final Instant time;
     private final List<NodeFigures> nodes;
@@ -75,7 +78,6 @@ public final class Frame {
     }
 
     private List<String> table(boolean withRole, List<Column> columns) {
-
         return Table.plain(
                 row("NODE", withRole ? "ROLE     " : null, columns, column -> column.heading),
                 nodes.stream()
@@ -84,7 +86,8 @@ public final class Frame {
                                 withRole ? role(node) : null,
                                 columns,
                                 column -> Objects.toString(column.of(node, nodes), "-")))
-                        .toList());
+                        .toList(),
+                GAP);
     }
 
     private static List<String> row(

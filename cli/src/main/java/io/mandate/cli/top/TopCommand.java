@@ -35,12 +35,12 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Columns:",
-            "  WRITE/S, READ/S  writes that the node applied, and ranges that it read",
+            "  WR/S, RD/S       writes that the node applied, and ranges that it read",
             "  P50, P99         milliseconds that the oldest write of a batch took",
             "  BATCH, FORCE     writes per force of the log, and its mean milliseconds",
             "  LAG              committed entries that the node has not applied",
             "  ELECT            elections, locks and partitions with a candidate",
-            "  CHANGES          changes of the store's leader since the node's start",
+            "  CHG              changes of the store's leader since the node's start",
             "",
             "Exit code 3 if a node in the last table does not answer or has no leader."
         },

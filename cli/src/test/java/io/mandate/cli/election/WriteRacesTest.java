@@ -1,29 +1,119 @@
 package io.mandate.cli.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.cli.support.Patience;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreException;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.PlantedStoreFault;
 import io.mandate.testkit.SimulatedStore;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+/** What {@code mandate store check} prints and concludes, on stores that misbehave. */
+@Timeout(60)
 class WriteRacesTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Latencies SOUND = new Latencies(1, 1, 0);
+
     private final InMemoryStore store = SimulatedStore.inMemory();
+    private long nowNanos;
+    private int writes;
+    private final Patience patience = new Patience(TIMEOUT, new PrintWriter(new StringWriter()), () -> nowNanos);
+
+    /** A connection on which some requests, chosen by the names of their methods, get another answer. */
+    private LeaseStore connect(Predicate<String> affected, Supplier<CompletableFuture<?>> answer) {
+        LeaseStore sound = store.connect();
+        Set<String> requests = Set.of("read", "compareAndSet", "delete", "grant", "revoke");
+        return (LeaseStore) Proxy.newProxyInstance(
+                LeaseStore.class.getClassLoader(),
+                new Class<?>[] {LeaseStore.class},
+                (proxy, method, arguments) -> requests.contains(method.getName()) && affected.test(method.getName())
+                        ? answer.get()
+                        : method.invoke(sound, arguments));
+    }
+
+    private CompletableFuture<?> timeout() {
+        nowNanos += TIMEOUT.toNanos();
+        return CompletableFuture.failedFuture(new StoreException("no answer"));
+    }
+
+    private static CompletableFuture<?> refusal() {
+        return CompletableFuture.completedFuture(new CasResult.Refused(null));
+    }
 
     @Test
     void aStoreThatKeepsConditionsHasOneWinnerInEachRace() throws Exception {
-        assertThat(WriteRaces.winners(store::connect)).isEqualTo(1);
-        assertThat(store.connect()
-                        .list("mandate/check/", 1)
-                        .toCompletableFuture()
-                        .get())
-                .isEmpty();
+        WriteRaces.Seen seen = WriteRaces.run(store::connect, patience);
+
+        assertThat(seen.text()).isEqualTo("1 of 8 clients won each of 40 races");
+        assertThat(StoreCheckCommand.fault(SOUND, seen)).isEmpty();
+        assertThat(Patience.once(store.connect().list("mandate/check/", 1))).isEmpty();
     }
 
     @Test
     void aStoreThatAcceptsSeveralWritesAtOneVersionIsConvicted() throws Exception {
         store.plant(PlantedStoreFault.EXPECTED_VERSION_IGNORED);
 
-        assertThat(WriteRaces.winners(store::connect)).isEqualTo(WriteRaces.CLIENTS);
+        WriteRaces.Seen seen = WriteRaces.run(store::connect, patience);
+
+        assertThat(seen.text()).startsWith("8 of 8 clients won race ");
+        assertThat(StoreCheckCommand.fault(SOUND, seen).orElseThrow()).contains("several leaders");
+    }
+
+    @Test
+    void aStoreThatRefusesEveryWriteIsConvicted() throws Exception {
+        Supplier<LeaseStore> open = () -> connect("compareAndSet"::equals, WriteRacesTest::refusal);
+
+        Latencies latencies = Latencies.measure(open.get(), patience);
+        WriteRaces.Seen seen = WriteRaces.run(open, patience);
+
+        assertThat(latencies.text()).endsWith("20 of 20 writes were refused");
+        assertThat(seen.text()).isEqualTo("none of 8 clients won any of 40 races");
+        assertThat(StoreCheckCommand.fault(SOUND, seen).orElseThrow()).contains("no leader");
+    }
+
+    @Test
+    void racesWithoutAnswersProveNothing() throws Exception {
+        WriteRaces.Seen seen = WriteRaces.run(() -> connect("compareAndSet"::equals, this::timeout), patience);
+
+        assertThat(seen.text()).isEqualTo("none of 8 clients won any of 40 races; 320 of 320 writes failed");
+        assertThatThrownBy(() -> StoreCheckCommand.fault(SOUND, seen))
+                .isInstanceOf(StoreException.class)
+                .hasMessageContainingAll("only 0 of 40 races", "no answer");
+    }
+
+    @Test
+    void aFewRacesWithoutAnswersAreCounted() throws Exception {
+        Predicate<String> twoRaces = method -> method.equals("compareAndSet") && writes++ < 2 * WriteRaces.CLIENTS;
+
+        WriteRaces.Seen seen = WriteRaces.run(() -> connect(twoRaces, this::timeout), patience);
+
+        assertThat(seen.text())
+                .isEqualTo("1 of 8 clients won 38 of 40 races, and nobody the rest; 16 of 320 writes failed");
+        assertThat(StoreCheckCommand.fault(SOUND, seen)).isEmpty();
+    }
+
+    @Test
+    void theFirstRequestOfEachKindMayTimeOutOnEachConnection() throws Exception {
+        Supplier<LeaseStore> open = () -> connect(new HashSet<String>()::add, this::timeout);
+
+        Latencies latencies = Latencies.measure(open.get(), patience);
+
+        assertThat(patience.timeouts()).isEqualTo(4);
+        assertThat(StoreCheckCommand.fault(latencies, WriteRaces.run(open, patience)))
+                .isEmpty();
     }
 }

@@ -43,7 +43,6 @@ class WrongValueTest {
         "stauts, status",
         "delete k, del",
         "lease grnat 5s, grant",
-        "help, --help",
         "get k --endpoint=a:1, --endpoints",
         "get --prefx, --prefix",
         "get k -json, --json",

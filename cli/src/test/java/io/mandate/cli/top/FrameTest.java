@@ -58,11 +58,18 @@ class FrameTest {
                 .map(line -> line.replaceAll(" +", " "))
                 .containsExactly(
                         "1 of 3 nodes serve at 1970-01-01T00:00:00Z; times in ms",
-                        "NODE ROLE WRITE/S READ/S P50 P99 BATCH FORCE LAG LEASES WATCH ELECT CHANGES",
+                        "NODE ROLE WR/S RD/S P50 P99 BATCH FORCE LAG LEASE WATCH ELECT CHG",
                         "a leads 1/2 300 7 3.3 7.8 6.0 2.5 0 4 5 - 2",
                         "b no leader - - - - - - 8 4 5 - 2",
                         "c down - - - - - - - - - - -",
                         "c: refused");
+    }
+
+    @Test
+    void oneTableFitsEightyColumns() {
+        Frame usual = new Frame(Instant.EPOCH, List.of(node("mandate-0", PAGE)));
+
+        assertThat(usual.lines(Integer.MAX_VALUE)).hasSize(3).allMatch(line -> line.length() <= 80);
     }
 
     @Test

@@ -1,0 +1,50 @@
+package io.mandate.cli.auth;
+
+import io.mandate.cli.support.SettingException;
+import io.mandate.text.TextFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** A password in the first line of standard input. The sender need not close it, so nothing more is awaited. */
+final class PipedPassword {
+    private static final int BYTES_MAX = 64 << 10;
+
+    private PipedPassword() {}
+
+    static String read(InputStream in) {
+        try {
+            return TextFile.of("the password on standard input", firstLine(in)).firstLine();
+        } catch (IOException failed) {
+            throw new SettingException("standard input cannot be read: " + failed.getMessage());
+        } catch (IllegalArgumentException unreadable) {
+            throw new SettingException(String.valueOf(unreadable.getMessage()));
+        }
+    }
+
+    /** In UTF-16 the byte of a line's end may also be half of another character, so the decoded text decides. */
+    private static byte[] firstLine(InputStream in) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        int previous = 0;
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            bytes.write(next);
+            if (bytes.size() > BYTES_MAX) {
+                throw new SettingException(
+                        "the first line of standard input has more than " + BYTES_MAX + " bytes: is it the password?");
+            }
+            if ((isLineEnd(next) || isLineEnd(previous))
+                    && TextFile.of("standard input", bytes.toByteArray())
+                            .lenientText()
+                            .chars()
+                            .anyMatch(PipedPassword::isLineEnd)) {
+                break;
+            }
+            previous = next;
+        }
+        return bytes.toByteArray();
+    }
+
+    private static boolean isLineEnd(int character) {
+        return character == '\n' || character == '\r';
+    }
+}

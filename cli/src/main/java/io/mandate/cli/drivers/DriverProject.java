@@ -1,0 +1,86 @@
+package io.mandate.cli.drivers;
+
+import io.mandate.cli.support.Driver;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** A Maven project that copies a driver, and what it needs beyond the distribution's libraries, into a directory. */
+final class DriverProject {
+    static final String NAME = "mandate-drivers";
+
+    /** Below the project's directory. */
+    static final String JARS = "jars";
+
+    /** Jars of one family must have one version, also if some are in the distribution and others are fetched. */
+    private record Family(String member, String group, String bom) {}
+
+    private static final List<Family> FAMILIES = List.of(
+            new Family("netty-common", "io.netty", "netty-bom"),
+            new Family("grpc-api", "io.grpc", "grpc-bom"),
+            new Family("protobuf-java", "com.google.protobuf", "protobuf-bom"));
+
+    /** Several groups have an artifact of this name. */
+    private static final String AMBIGUOUS = "annotations";
+
+    /** File names have no version, so that a later fetch replaces the jars. */
+    private static final String POM = """
+            <project>
+              <modelVersion>4.0.0</modelVersion>
+              <groupId>io.mandate.local</groupId>
+              <artifactId>%s</artifactId>
+              <version>1</version>
+              <packaging>pom</packaging>
+              <modules>%s</modules>
+              <dependencyManagement><dependencies>%s</dependencies></dependencyManagement>
+              <dependencies>%s</dependencies>
+              <build><plugins><plugin>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <version>3.9.0</version>
+                <executions><execution>
+                  <phase>package</phase>
+                  <goals><goal>copy-dependencies</goal></goals>
+                  <configuration>
+                    <outputDirectory>%s</outputDirectory>
+                    <includeScope>runtime</includeScope>
+                    <excludeArtifactIds>%s</excludeArtifactIds>
+                    <prependGroupId>true</prependGroupId>
+                    <stripVersion>true</stripVersion>
+                  </configuration>
+                </execution></executions>
+              </plugin></plugins></build>
+            </project>
+            """;
+
+    private DriverProject() {}
+
+    /**
+     * The text of its {@code pom.xml}.
+     *
+     * @param libraries of the distribution: their versions by the names of their artifacts
+     * @param inClone whether it lies two directories below a clone, whose modules provide the adapter
+     */
+    static String pom(Driver driver, Map<String, String> libraries, boolean inClone) {
+        String boms = FAMILIES.stream()
+                .filter(family -> libraries.containsKey(family.member))
+                .map(family -> dependency(
+                        family.group + ":" + family.bom + ":" + libraries.get(family.member),
+                        "<type>pom</type><scope>import</scope>"))
+                .collect(Collectors.joining());
+        return POM.formatted(
+                NAME,
+                inClone ? "<module>../..</module>" : "",
+                boms,
+                dependency(driver.artifact() + (driver.isAdapter() ? ":" + libraries.get("mandate-cli") : ""), ""),
+                JARS,
+                libraries.keySet().stream()
+                        .filter(name -> !name.equals(AMBIGUOUS))
+                        .collect(Collectors.joining(",")));
+    }
+
+    private static String dependency(String coordinates, String more) {
+        String[] parts = coordinates.split(":", 3);
+        return "<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>%s</dependency>"
+                .formatted(parts[0], parts[1], parts[2], more);
+    }
+}

@@ -1,0 +1,67 @@
+package io.mandate.cli.election;
+
+import io.mandate.cli.support.Patience;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.ToLongFunction;
+
+/**
+ * How long a store takes for a key that only one client reads and writes: medians of the requests that were answered.
+ *
+ * @param refusedWrites of {@value #SAMPLES}, although each expected the version that was just read
+ */
+record Latencies(double readMillis, double writeMillis, int refusedWrites) {
+    static final int SAMPLES = 20;
+
+    /** Outlasts the samples, also if some time out. */
+    private static final long TTL_MILLIS = 600_000;
+
+    private record Sample(long readNanos, long writeNanos, boolean written) {}
+
+    /** Also tests that the store keeps conditions: the first request to a store with emulated leases does. */
+    static Latencies measure(LeaseStore store, Patience patience) throws InterruptedException {
+        String key =
+                "mandate/check/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/key";
+        // The first request is the one most likely to time out, and a grant that does may leave a lease behind.
+        patience.answer(() -> store.read(key));
+        long ttlMillisMin = store.guarantees().ttlMillisMin();
+        long lease = patience.answer(() -> store.grant(ttlMillisMin * Math.max(1, TTL_MILLIS / ttlMillisMin)))
+                .leaseId();
+        List<Sample> samples = new ArrayList<>();
+        for (int i = 0; i < SAMPLES; i++) {
+            String value = "sample " + i;
+            samples.add(patience.answer(() -> sample(store, key, value, lease)));
+        }
+        patience.answer(() -> store.revoke(lease));
+        return new Latencies(medianMillis(samples, Sample::readNanos), medianMillis(samples, Sample::writeNanos), (int)
+                samples.stream().filter(sample -> !sample.written).count());
+    }
+
+    private static CompletionStage<Sample> sample(LeaseStore store, String key, String value, long lease) {
+        long startNanos = System.nanoTime();
+        return store.read(key).thenCompose((Optional<Entry> found) -> {
+            long betweenNanos = System.nanoTime();
+            return store.compareAndSet(key, found.map(Entry::version).orElse(0L), value, lease)
+                    .thenApply(result -> new Sample(
+                            betweenNanos - startNanos,
+                            System.nanoTime() - betweenNanos,
+                            result instanceof CasResult.Written));
+        });
+    }
+
+    private static double medianMillis(List<Sample> samples, ToLongFunction<Sample> nanos) {
+        return samples.stream().mapToLong(nanos).sorted().toArray()[samples.size() / 2] / 1e6;
+    }
+
+    String text() {
+        return String.format(Locale.ROOT, "%.1f ms to read a key, %.1f ms to write it", readMillis, writeMillis)
+                + (refusedWrites == 0 ? "" : "; " + refusedWrites + " of " + SAMPLES + " writes were refused");
+    }
+}

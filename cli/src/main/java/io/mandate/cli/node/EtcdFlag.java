@@ -1,0 +1,115 @@
+package io.mandate.cli.node;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A flag of etcd 3.5, 3.6 or 3.7 that a node does not serve. It is ignored, or refused if that could weaken safety.
+ * docs/server/etcd-flags.md is generated from this table.
+ *
+ * @param name without hyphens and without the prefix {@code experimental-}
+ * @param harmless a regular expression of the values that are ignored; all others are refused
+ */
+record EtcdFlag(String name, boolean isSwitch, String harmless, String reason) {
+    static final String ANY = "(?s).*";
+
+    /** A switch ends with an exclamation mark here. */
+    static final List<EtcdFlag> ALL = Stream.of(
+                    ignored(
+                            "a node keeps its data in memory, and has no bbolt file to tune or defragment",
+                            "backend-batch-interval backend-batch-limit backend-bbolt-freelist-type"
+                                    + " bootstrap-defrag-threshold-megabytes compaction-batch-limit"
+                                    + " compaction-sleep-interval stop-grpc-service-on-defrag!"
+                                    + " txn-mode-write-with-shared-buffer! memory-mlock!"),
+                    ignored(
+                            "a node keeps its log in data-dir, and decides itself how much of it and of snapshots",
+                            "wal-dir max-wals max-snapshots snapshot-catchup-entries snapshot-catch-up-entries"),
+                    ignored("a node always calls fsync before it acknowledges a write", "unsafe-no-fsync!"),
+                    ignored(
+                            "a node always checks its files and compares its data with the other members",
+                            "initial-corrupt-check! corrupt-check-time compact-hash-check-enabled!"
+                                    + " compact-hash-check-time"),
+                    ignored(
+                            "a node always tells the next leader when idle leases end",
+                            "enable-lease-checkpoint! enable-lease-checkpoint-persist!"),
+                    ignored(
+                            "the rules for elections and for changes of members are fixed",
+                            "pre-vote! strict-reconfig-check! initial-election-tick-advance! max-learners"),
+                    ignored("what etcd's gates switch is either always on or does not exist here", "feature-gates"),
+                    ignored("a cluster is not downgraded through the API", "downgrade-check-time"),
+                    ignored(
+                            "the limits and timeouts of connections are fixed",
+                            "grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout"
+                                    + " max-concurrent-streams raft-read-timeout raft-write-timeout"
+                                    + " socket-reuse-address! socket-reuse-port!"),
+                    ignored(
+                            "a node logs to standard error only",
+                            "logger log-outputs enable-log-rotation! log-rotation-config-json"),
+                    ignored(
+                            "a node always has the same metrics, and neither traces nor profiles requests",
+                            "metrics enable-pprof! warning-apply-duration warning-unary-request-duration"
+                                    + " enable-distributed-tracing! distributed-tracing-address"
+                                    + " distributed-tracing-instance-id distributed-tracing-sampling-rate"
+                                    + " distributed-tracing-service-name"),
+                    ignored("the v2 API is not served", "enable-v2! enable-v2v3 v2-deprecation"),
+                    ignored(
+                            "it belongs to the proxy or to discovery, which a node does not have",
+                            "proxy-dial-timeout proxy-failure-wait proxy-read-timeout proxy-refresh-interval"
+                                    + " proxy-write-timeout discovery-fallback discovery-proxy discovery-srv-name"
+                                    + " discovery-cacert discovery-cert discovery-key discovery-user"
+                                    + " discovery-password discovery-dial-timeout discovery-request-timeout"
+                                    + " discovery-keepalive-time discovery-keepalive-timeout"
+                                    + " discovery-insecure-transport! discovery-insecure-skip-tls-verify!"),
+                    ignored(
+                            "the JSON gateway makes no connection of its own, so it needs no certificate",
+                            "client-cert-file client-key-file"),
+                    ignored("a node chooses the validity of its self-signed certificate", "self-signed-cert-validity"),
+                    ignored(
+                            "a member's certificate must always be valid for the host in its peer URL",
+                            "peer-skip-client-san-verification!"),
+                    ignored(
+                            "etcd ignores it too",
+                            "cluster-active-size cluster-remove-delay cluster-sync-interval config force"
+                                    + " max-result-buffer max-retry-attempts peer-heartbeat-interval"
+                                    + " peer-election-timeout retry-interval snapshot v vv"),
+                    refused(
+                            "",
+                            "a node does not discover its cluster, and would serve alone: list the members in"
+                                    + " initial-cluster",
+                            "discovery discovery-srv discovery-token discovery-endpoints"),
+                    refused("off", "a node is no proxy, and would begin a store of its own", "proxy"),
+                    refused(
+                            "\\*",
+                            "a node does not check the Host header: use TLS with trusted-ca-file, or set cors",
+                            "host-whitelist"),
+                    refused(
+                            "true",
+                            "the JSON gateway is always served: remove the setting, and limit browsers with cors",
+                            "enable-grpc-gateway!"))
+            .flatMap(List::stream)
+            .toList();
+
+    private static List<EtcdFlag> ignored(String reason, String names) {
+        return refused(ANY, reason, names);
+    }
+
+    private static List<EtcdFlag> refused(String harmless, String reason, String names) {
+        return Stream.of(names.split(" "))
+                .map(name -> new EtcdFlag(name.replace("!", ""), name.endsWith("!"), harmless, reason))
+                .toList();
+    }
+
+    static Optional<EtcdFlag> named(String name) {
+        return ALL.stream().filter(flag -> flag.name.equals(name)).findFirst();
+    }
+
+    /** Notes that the setting has no effect, or that it is refused. */
+    void judge(Setting setting, Findings findings) {
+        if (setting.value().matches(harmless)) {
+            findings.ignored(setting.origin(), harmless.equals(ANY) ? reason : "a node always works so", false);
+        } else {
+            findings.fault(setting.origin() + " is refused, because " + reason);
+        }
+    }
+}

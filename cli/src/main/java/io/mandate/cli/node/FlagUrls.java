@@ -1,0 +1,63 @@
+package io.mandate.cli.node;
+
+import io.mandate.cli.support.SettingException;
+import io.mandate.store.etcd.Endpoint;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The URLs of a node's flags, in the forms in which clients name endpoints too. */
+final class FlagUrls {
+    private static final Pattern ANY_PORT = Pattern.compile(":0/?$");
+
+    private FlagUrls() {}
+
+    /** Unix sockets come last, so that clients which try the URLs in turn begin with the network. */
+    static List<URI> of(String flag, List<String> values) {
+        List<String> network = values.stream().filter(url -> !isUnix(url)).toList();
+        try {
+            List<Endpoint> endpoints = network.isEmpty() && !values.isEmpty() ? List.of() : Endpoint.parseAll(network);
+            return Stream.concat(
+                            endpoints.stream().map(Endpoint::toString),
+                            values.stream().filter(FlagUrls::isUnix))
+                    .map(URI::create)
+                    .toList();
+        } catch (IllegalArgumentException refused) {
+            throw new SettingException(flag + ": " + refused.getMessage());
+        }
+    }
+
+    private static boolean isUnix(String url) {
+        return url.matches("unixs?://.+");
+    }
+
+    static URI onlyOne(String flag, List<String> values) {
+        List<URI> urls = of(flag, values);
+        if (urls.size() != 1) {
+            throw new SettingException(flag + " has " + urls.size() + " URLs: Mandate takes one peer URL per node");
+        }
+        if (isUnix(urls.get(0).toString())) {
+            throw new SettingException(flag + " names a Unix socket, but members speak TCP: write http://host:port");
+        }
+        return urls.get(0);
+    }
+
+    /** As {@link #of}, with a port that is free now in the place of port 0. Empty for no values. */
+    static List<URI> toListenOn(String flag, List<String> values) {
+        List<String> withPorts = values.stream()
+                .map(url -> isUnix(url) ? url : ANY_PORT.matcher(url).replaceFirst(zero -> ":" + freePort(flag)))
+                .toList();
+        return values.isEmpty() ? List.of() : of(flag, withPorts);
+    }
+
+    private static int freePort(String flag) {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        } catch (IOException none) {
+            throw new SettingException(flag + " has port 0, and no port is free: " + none.getMessage());
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.mandate.cli.node;
+
+import java.util.List;
+
+/**
+ * One setting as a source has it, before anything is known of its name.
+ *
+ * @param name that of the flag, without its hyphens
+ * @param value as it was typed; the items of a list have commas between them
+ * @param origin where it was found, for messages
+ */
+record Setting(String name, String value, Source source, String origin) {
+    /** A later one takes precedence. */
+    enum Source {
+        ETCD_VARIABLE,
+        FILE,
+        MANDATE_VARIABLE,
+        FLAG
+    }
+
+    /** What a setting takes. */
+    enum Shape {
+        SWITCH,
+        NUMBER,
+        TEXT,
+        LIST
+    }
+
+    Setting with(String otherValue) {
+        return new Setting(name, otherValue, source, origin);
+    }
+
+    /** The items of a list, without the blanks around them. */
+    List<String> items() {
+        return List.of(value.split(",", -1)).stream()
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+}

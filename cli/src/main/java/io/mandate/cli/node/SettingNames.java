@@ -1,0 +1,69 @@
+package io.mandate.cli.node;
+
+import io.mandate.cli.node.Setting.Shape;
+import io.mandate.cli.support.Spelling;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The names that a configuration may have: those that a node serves, and the rest of etcd's. */
+final class SettingNames {
+    private final Map<String, OptionSpec> served = new TreeMap<>();
+
+    private final CommandSpec command;
+
+    SettingNames(CommandSpec command) {
+        this.command = command;
+        command.options().stream()
+                .filter(option -> !option.usageHelp() && !option.versionHelp())
+                .forEach(option -> served.put(canonical(option.longestName().substring(2)), option));
+    }
+
+    /** etcd 3.6 has dropped the prefix of its experimental flags. */
+    static String canonical(String name) {
+        return name.replaceFirst("^experimental-", "");
+    }
+
+    /** The flag that serves a setting, with its hyphens. */
+    Optional<String> flagOf(String name) {
+        return Optional.ofNullable(served.get(name)).map(OptionSpec::longestName);
+    }
+
+    /** The names of all flags that a node has, with commas between them. */
+    String listed() {
+        return String.join(
+                ", ",
+                command.options().stream()
+                        .map(option -> option.longestName().substring(2))
+                        .sorted()
+                        .toList());
+    }
+
+    /** Empty if nobody knows the name. */
+    Optional<Shape> shapeOf(String name) {
+        OptionSpec option = served.get(name);
+        if (option == null) {
+            return EtcdFlag.named(name).map(flag -> flag.isSwitch() ? Shape.SWITCH : Shape.LIST);
+        }
+        if (option.isMultiValue()) {
+            return Optional.of(Shape.LIST);
+        }
+        if (option.typeInfo().isBoolean()) {
+            return Optional.of(Shape.SWITCH);
+        }
+        return Optional.of(List.of(long.class, Long.class).contains(option.type()) ? Shape.NUMBER : Shape.TEXT);
+    }
+
+    /** As {@code "; did you mean '--name'?"} for the prefix {@code "--"}, or empty. */
+    String hint(String name, String prefix) {
+        return Spelling.hint(
+                name,
+                Stream.concat(served.keySet().stream(), EtcdFlag.ALL.stream().map(EtcdFlag::name))
+                        .map(known -> prefix + known)
+                        .toList());
+    }
+}

@@ -1,0 +1,64 @@
+package io.mandate.cli.node;
+
+import io.mandate.cli.node.Setting.Source;
+import io.mandate.cli.support.SecurityOptions;
+import io.mandate.cli.support.Variables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** The settings of the environment: {@code MANDATE_DATA_DIR} or {@code ETCD_DATA_DIR} for {@code --data-dir}. */
+final class SettingVariables {
+    /** Variables of the launcher and of the client commands, which are not settings of a node. */
+    private static final Set<String> OTHERS = Set.of(
+            "MANDATE_ENDPOINTS",
+            "MANDATE_STORE",
+            "MANDATE_DRIVERS",
+            "MANDATE_JAVA_OPTS",
+            "MANDATE_DEBUG",
+            "MANDATE_HELP",
+            "MANDATE_VERSION");
+
+    /** Kubernetes gives every pod such variables for each service, also for one named "mandate" or "etcd". */
+    private static final Pattern SERVICE_LINK = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT(_\\d+_.+)?)");
+
+    private SettingVariables() {}
+
+    static List<Setting> read(Map<String, String> environment, SettingNames names, Findings findings) {
+        List<Setting> settings = new ArrayList<>();
+        Variables.misnamed(environment, "MANDATE_", "ETCD_").forEach(findings::fault);
+        boolean inKubernetes = environment.containsKey("KUBERNETES_SERVICE_HOST");
+        new TreeMap<>(environment).forEach((variable, value) -> {
+            boolean isOwn = variable.startsWith("MANDATE_")
+                    && !OTHERS.contains(variable)
+                    && !SecurityOptions.VARIABLES.contains(variable);
+            if ((!isOwn && !variable.startsWith("ETCD_"))
+                    || !variable.matches("\\w+")
+                    || (inKubernetes && SERVICE_LINK.matcher(variable).matches())) {
+                return;
+            }
+            String name = SettingNames.canonical(variable.substring(variable.indexOf('_') + 1)
+                    .toLowerCase(Locale.ROOT)
+                    .replace('_', '-'));
+            String origin = "environment variable " + variable;
+            if (names.shapeOf(name).isPresent()) {
+                String text = Variables.withoutReturn(value);
+                settings.add(new Setting(name, text, isOwn ? Source.MANDATE_VARIABLE : Source.ETCD_VARIABLE, origin));
+                return;
+            }
+            String hint = names.hint(name, "");
+            if (isOwn) {
+                findings.fault(
+                        origin + " is not a setting of Mandate" + hint + "; the settings are: " + names.listed());
+            } else {
+                // Images and scripts use etcd's prefix for their own variables.
+                findings.ignored(origin, "it is not a setting of etcd" + hint, !hint.isEmpty());
+            }
+        });
+        return settings;
+    }
+}
