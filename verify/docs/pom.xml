@@ -21,6 +21,12 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <!-- Spring Boot 3 would choose a client that is too old for the guard. -->
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
         <version>${spring-boot-3.version}</version>
@@ -51,6 +57,16 @@
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-store-dynamodb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-store-mongodb</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-guard-kafka</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

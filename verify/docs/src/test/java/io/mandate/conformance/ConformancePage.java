@@ -1,5 +1,6 @@
 package io.mandate.conformance;
 
+import io.mandate.conformance.Product.Server;
 import io.mandate.conformance.Result.Kind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,6 +18,10 @@ final class ConformancePage {
             These are the results of the [test kit's](../library/testing.md) conformance suites on
             [each store](../library/stores/index.md), at commit %s.
             `./dev conformance` runs them and writes this page.
+
+            A *real server* is the product that the row names. An *emulator* stands in for a service, which may behave
+            differently and was not tested. *Never run* means that the code follows the store's documentation, and no
+            suite has met that store.
 
             ✓: all checks that apply have passed. ✗: one has failed. Empty: that run had no result for this suite.
 
@@ -45,13 +50,14 @@ final class ConformancePage {
     }
 
     private void summary(List<Suite> suites) {
-        List<String> titles = new ArrayList<>(List.of("store", "version", "tests in"));
+        List<String> titles = new ArrayList<>(List.of("store", "run on", "version", "tests in"));
         suites.forEach(suite -> titles.add(suite.title()));
         page.append(header(titles));
         stores.forEach((name, store) -> {
             List<String> cells = new ArrayList<>(List.of(
                     name,
-                    store.version().isEmpty() ? "not reported" : store.version(),
+                    store.server().text(),
+                    store.version().isEmpty() && store.server() != Server.NONE ? "not reported" : store.version(),
                     store.modules().stream().map(module -> "`" + module + "`").collect(Collectors.joining(", "))));
             suites.forEach(suite -> cells.add(summary(store, suite)));
             page.append(row(cells));

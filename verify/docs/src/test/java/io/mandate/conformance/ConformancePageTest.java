@@ -1,6 +1,7 @@
 package io.mandate.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,9 @@ class ConformancePageTest {
     private static final Path PAGE = ROOT.resolve("docs/reference/conformance.md");
     private static final Pattern ADAPTER = Pattern.compile("<module>(library/stores/.+?)</module>");
 
+    /** The stores of the manual for which tests may have no server. All others get their rows from their results. */
+    private static final List<String> OFFERED = List.of("CockroachDB", "Oracle", "S3", "Spanner", "SQL Server");
+
     /** Whether the checks still pass is for the tests of the adapters. */
     @Test
     void thePageCountsEveryCheckAndHasEveryAdapter() throws IOException {
@@ -25,7 +29,7 @@ class ConformancePageTest {
             List<String> modules = new ArrayList<>(adapters);
             modules.add("verify/system");
             String commit = System.getProperty("conformance.commit", "unknown");
-            Files.writeString(PAGE, ConformancePage.of(TestedStore.read(ROOT, modules), Suite.all(), commit));
+            Files.writeString(PAGE, ConformancePage.of(TestedStore.read(ROOT, modules, OFFERED), Suite.all(), commit));
         }
         String page = Files.readString(PAGE);
         String remedy = "run ./dev conformance, which writes " + PAGE;
@@ -66,17 +70,24 @@ class ConformancePageTest {
         write(root, "stores/sql/target/conformance/two", "My SQL 8.0.1", "S\tone\tpassed\t", "S\ttwo\tfailed\t");
         write(root, "stores/new/target/conformance/one", "new", "S\tone\tskipped\tno watches");
         write(root, "verify/system/target/conformance/one", "Blob (emulator 3)", "S\ttwo\tpassed\t");
+        write(root, "verify/system/target/conformance/two", "Blob (MinIO 2025-01-20)", "S\ttwo\tpassed\t");
+        write(root, "verify/system/target/conformance/three", "Mandate (that commit)", "S\ttwo\tpassed\t");
         Suite suite = new Suite("Keys", "About keys.", List.of(new Check("S", "one"), new Check("S", "two")));
 
-        SortedMap<String, TestedStore> stores =
-                TestedStore.read(root, List.of("stores/sql", "stores/new", "stores/untested", "verify/system"));
+        SortedMap<String, TestedStore> stores = TestedStore.read(
+                root,
+                List.of("stores/sql", "stores/new", "stores/untested", "verify/system"),
+                List.of("Blob", "Oracle"));
 
         assertThat(ConformancePage.of(stores, List.of(suite), "abc")).endsWith("""
-                | store | version | tests in | Keys |
-                |---|---|---|---|
-                | Blob | emulator 3 | `verify/system` | 1 of 2 |
-                | My SQL | 8.0.1, 9.7 | `stores/sql` | ✗ |
-                | new | not reported | `stores/new` | 1 of 2 |
+                | store | run on | version | tests in | Keys |
+                |---|---|---|---|---|
+                | Blob | emulator | emulator 3 | `verify/system` | 1 of 2 |
+                | Blob on MinIO | real server | 2025-01-20 | `verify/system` | 1 of 2 |
+                | Mandate | real server | that commit | `verify/system` | 1 of 2 |
+                | My SQL | real server | 8.0.1, 9.7 | `stores/sql` | ✗ |
+                | new | real server | not reported | `stores/new` | 1 of 2 |
+                | Oracle | never run |  |  |  |
 
                 ## The suites
 
@@ -91,6 +102,15 @@ class ConformancePageTest {
                 | one | new | does not apply: no watches |
                 | two | My SQL | **failed** |
                 """);
+    }
+
+    @Test
+    void anEmulatorDoesNotPassForTheRealServer(@TempDir Path root) throws IOException {
+        write(root, "blob/target/conformance/one", "Blob 3", "S\tone\tpassed\t");
+        write(root, "blob/target/conformance/two", "Blob (emulator 3)", "S\ttwo\tpassed\t");
+
+        assertThatThrownBy(() -> TestedStore.read(root, List.of("blob"), List.of()))
+                .hasMessageContainingAll("Blob (emulator 3)", "another name");
     }
 
     private static void write(Path root, String file, String... lines) throws IOException {

@@ -36,8 +36,8 @@ record Suite(String title, String text, List<Check> checks) {
             "ElectionFailoverConformance",
                     List.of(
                             "Elections",
-                            "Twenty elections go on while the store loses its leader. On Mandate, etcd, PostgreSQL and"
-                                    + " Cassandra, this suite is among the long tests."));
+                            "Twenty elections go on while the store loses its leader. On Mandate, etcd, PostgreSQL,"
+                                    + " MongoDB and Cassandra, this suite is among the long tests."));
 
     /** All suites, each after those that it builds on. */
     static List<Suite> all() {

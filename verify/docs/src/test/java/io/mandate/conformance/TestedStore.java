@@ -1,5 +1,6 @@
 package io.mandate.conformance;
 
+import io.mandate.conformance.Product.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,26 +11,25 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What all test classes together have found on one store. Not thread-safe. */
 final class TestedStore {
-    private static final Pattern PRODUCT = Pattern.compile("(.+?) (?:\\((.+)\\)|([0-9]\\S*))");
-
     private final SortedSet<String> versions = new TreeSet<>();
     private final SortedSet<String> modules = new TreeSet<>();
     private final Map<Check, Result> results = new HashMap<>();
+    private Server server = Server.NONE;
 
     /**
      * Reads what the tests of these modules have written.
      *
      * @param root the directory of the project
      * @param modules paths below it
+     * @param offered stores that the manual offers; those without results are returned as never run
      * @return the stores by name
      */
-    static SortedMap<String, TestedStore> read(Path root, List<String> modules) throws IOException {
+    static SortedMap<String, TestedStore> read(Path root, List<String> modules, List<String> offered)
+            throws IOException {
         SortedMap<String, TestedStore> stores = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String module : modules) {
             Path directory = root.resolve(module).resolve("target").resolve("conformance");
@@ -41,23 +41,30 @@ final class TestedStore {
                 }
             }
         }
+        offered.forEach(name -> stores.putIfAbsent(name, new TestedStore()));
         return stores;
     }
 
     private static void add(Map<String, TestedStore> stores, String module, List<String> lines) {
-        String product = lines.get(0);
-        Matcher versioned = PRODUCT.matcher(product);
-        boolean hasVersion = versioned.matches();
-        TestedStore store =
-                stores.computeIfAbsent(hasVersion ? versioned.group(1) : product, name -> new TestedStore());
+        Product product = Product.of(lines.get(0));
+        TestedStore store = stores.computeIfAbsent(product.name(), name -> new TestedStore());
+        if (store.server != Server.NONE && store.server != product.server()) {
+            throw new IllegalArgumentException("'" + lines.get(0) + "' of " + module + " would share a row with "
+                    + store.version() + ", and only one of them is an emulator: give one product() another name");
+        }
+        store.server = product.server();
         store.modules.add(module);
-        if (hasVersion) {
-            store.versions.add(versioned.group(2) == null ? versioned.group(3) : versioned.group(2));
+        if (!product.version().isEmpty()) {
+            store.versions.add(product.version());
         }
         for (String line : lines.subList(1, lines.size())) {
             String[] fields = line.split("\t", -1);
             store.results.merge(new Check(fields[0], fields[1]), Result.of(fields[2], fields[3]), Result::and);
         }
+    }
+
+    Server server() {
+        return server;
     }
 
     /** Empty if the server did not tell. */

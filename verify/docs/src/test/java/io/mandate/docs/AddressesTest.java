@@ -2,6 +2,7 @@ package io.mandate.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.ConnectionString;
 import io.mandate.election.store.StoreProvider;
 import io.mandate.election.store.Stores;
 import io.mandate.store.etcd.EtcdOptions;
@@ -26,13 +27,13 @@ class AddressesTest {
     private static final Set<String> OTHER_SCHEMES = Set.of("http", "https", "unix", "unixs", "file");
 
     /** Whatever has the form of a URL, begins with a provider's scheme, or stands where an address belongs. */
-    private static final Pattern ADDRESS = Pattern.compile("(?:(?<![\\w:/.-])(?=[a-z][a-z0-9-]*://|(?:"
+    private static final Pattern ADDRESS = Pattern.compile("(?:(?<![\\w:/.+-])(?=[a-z][a-z0-9+-]*://|(?:"
             + PROVIDERS.stream().flatMap(each -> each.schemes().stream()).collect(Collectors.joining("|"))
             + "):(?! ))|(?<=--store |store\\.url=|store check |MANDATE_STORE=|Stores\\.open\\(\")(?=[a-z-]+:\\D))"
             + "[^\\s'\"`)]+");
 
-    /** An action in a policy of AWS, such as {@code s3:GetObject}, or the example bucket as the AWS CLI names it. */
-    private static final Pattern OF_AWS = Pattern.compile("(s3|dynamodb):[A-Z]\\w+|s3://my-elections");
+    /** An action in a policy of AWS, such as {@code s3:GetObject}. */
+    private static final Pattern OF_AWS = Pattern.compile("(s3|dynamodb):[A-Z]\\w+");
 
     @Test
     void everyAddressInTheManualIsAccepted() {
@@ -105,7 +106,10 @@ class AddressesTest {
             ZooKeeperOptions.of(rest);
         } else if (provider instanceof KubernetesStoreProvider) {
             KubernetesOptions.of("https://localhost", rest.isEmpty() ? "default" : rest);
-        } else {
+        } else if (address.startsWith("mongodb:")) {
+            assertThat(new ConnectionString(address).getHosts()).isNotEmpty();
+        } else if (!address.startsWith("mongodb+srv:") && !address.startsWith("jdbc:cloudspanner:")) {
+            // Those two drivers ask the network while they read an address.
             provider.open(address, Stores.TIMEOUT_DEFAULT).close();
         }
     }

@@ -21,6 +21,7 @@ class TextsTest {
     private static final List<String> MODULES = List.of(
             "server/keyspace",
             "library/election",
+            "library/guards/kafka",
             "library/integrations/micrometer",
             "library/integrations/shedlock",
             "library/integrations/spring-boot",
@@ -33,8 +34,8 @@ class TextsTest {
             "library/stores/etcd",
             "library/stores/jdbc",
             "library/stores/kubernetes",
+            "library/stores/mongodb",
             "library/stores/s3",
-            "library/stores/support",
             "library/stores/support",
             "library/stores/zookeeper",
             "server/node",
@@ -64,6 +65,17 @@ class TextsTest {
         assertThat(places).hasSizeGreaterThan(100);
         places.values().removeIf(found -> found.size() == 1);
         assertThat(places).as("texts that exist twice: keep each in one place").isEmpty();
+    }
+
+    /** Quotes around a placeholder do not escape the quotes and line breaks of its value. */
+    @Test
+    void aNodeEscapesWhatItQuotesInItsLog() throws IOException {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("server/node/src/main/java"))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".java"))
+                            .filter(file -> code(file).contains("=\\\"{}")))
+                    .as("files that should pass the value through Quoted.of")
+                    .isEmpty();
+        }
     }
 
     private static String code(Path file) {

@@ -165,9 +165,12 @@ final class CommandLines {
                     .findAny()
                     .orElseThrow(() -> new IllegalStateException("'mandate server' listed no settings: " + output));
             for (String setting : refusal.substring(refusal.indexOf(SETTINGS) + SETTINGS.length())
+                    .replaceFirst(";.*", "")
                     .split(", ", -1)) {
                 String variable = "MANDATE_" + setting.toUpperCase(Locale.ROOT).replace('-', '_');
                 offers.add(ENVIRONMENT + " of mandate server", variable);
+                // A node derives these names, so its code need not contain them.
+                offers.add(ENVIRONMENT, variable);
             }
         } finally {
             node.destroyForcibly();

@@ -15,6 +15,9 @@ enum Parser {
             "FrameDecoder FrameChecksums PeerHello MessageCodec EntryCodec RequestBatch MemberRequest MemberResponse"),
     LOG(LogForms::all, "Recovery SegmentReader LogRecord Witness GroupIndex"),
     SNAPSHOTS(SnapshotForms::all, "KeyspaceSnapshotReader StateBuilder SnapshotReader BackupFile"),
+    BBOLT(
+            EtcdSnapshotForms::all,
+            "EtcdSnapshot BoltHeader BoltPages BoltPage BoltBuckets EtcdKeys EtcdLeases EtcdAuth"),
     REQUESTS(RequestForms::all, "RequestCodec AuthCodec UpkeepCodec OutcomeCodec Source RequestTranslation"),
     GATEWAY(GatewayForms::all, "GatewayJson"),
     PEM(PemForms::all, "Pem PrivateKeys"),

@@ -58,7 +58,7 @@ final class PemForms {
                 label,
                 GeneralSecurityException.class,
                 der -> {
-                    PrivateKeys.parse(block(label, der));
+                    PrivateKeys.parseFor(Pem.certificates(chain).get(0).getPublicKey(), block(label, der));
                     try {
                         Pem.keys(chain, block(label, der));
                     } catch (GeneralSecurityException ofAnotherKey) {

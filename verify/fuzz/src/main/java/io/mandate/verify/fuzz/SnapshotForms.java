@@ -75,7 +75,7 @@ final class SnapshotForms {
         use(Keyspace.restore(reader));
     }
 
-    private static void use(Keyspace keyspace) {
+    static void use(Keyspace keyspace) {
         keyspace.range(TxnOperation.Range.latest(KeyRange.ALL));
         keyspace.history(keyspace.compactedRevision(), KeyRange.ALL, Integer.MAX_VALUE);
         Samples.snapshot(keyspace);

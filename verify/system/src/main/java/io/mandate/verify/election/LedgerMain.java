@@ -14,7 +14,7 @@ public final class LedgerMain {
 
     /** The command line that starts the process. */
     static List<String> command(
-            String store, String candidate, Duration ttl, Resource resource, String place, boolean guarded) {
+            String store, String candidate, Duration ttl, LedgerKind resource, String place, boolean guarded) {
         return List.of(
                 ProcessHandle.current().info().command().orElse("java"),
                 "-Xmx128m",
@@ -26,7 +26,7 @@ public final class LedgerMain {
                 store,
                 candidate,
                 Long.toString(ttl.toMillis()),
-                resource.name(),
+                resource.fullName(),
                 place,
                 Boolean.toString(guarded));
     }
@@ -36,7 +36,7 @@ public final class LedgerMain {
             Duration ttl = Duration.ofMillis(Long.parseLong(arguments[2]));
             boolean guarded = Boolean.parseBoolean(arguments[5]);
             LedgerKeeper keeper =
-                    new LedgerKeeper(Resource.valueOf(arguments[3]).open(arguments[4], store, guarded));
+                    new LedgerKeeper(LedgerKind.named(arguments[3]).open(arguments[4], store, guarded));
             keeper.run(store, ELECTION, arguments[1], ttl);
         }
     }

@@ -46,7 +46,7 @@ final class PausedLeaderRun {
     record Report(int rounds, int staleWritesAccepted, int staleWritesRefused, int acknowledged, int lost) {}
 
     /** @param store the address of the election's store */
-    static Report run(String store, Resource resource, String place, boolean guarded, int rounds) throws Exception {
+    static Report run(String store, LedgerKind resource, String place, boolean guarded, int rounds) throws Exception {
         try (LeaseStore connected = Stores.open(store);
                 CandidateProcess one = start(store, "one", ttl(connected), resource, place, guarded);
                 CandidateProcess two = start(store, "two", ttl(connected), resource, place, guarded)) {
@@ -62,14 +62,23 @@ final class PausedLeaderRun {
             }
             List<String> acknowledged = new ArrayList<>(one.output("wrote"));
             acknowledged.addAll(two.output("wrote"));
-            Ledger ledger = resource.open(place, connected, guarded);
-            List<String> lines = ledger.lines();
+            List<String> lines = linesOf(resource.open(place, connected, guarded));
             int lost = (int)
                     acknowledged.stream().filter(line -> !lines.contains(line)).count();
             if (guarded && !isNumbered(lines)) {
                 throw new AssertionError("the ledger has gaps: " + lines);
             }
             return new Report(rounds, accepted, refused, acknowledged.size(), lost);
+        }
+    }
+
+    private static List<String> linesOf(Ledger ledger) throws Exception {
+        try {
+            return ledger.lines();
+        } finally {
+            if (ledger instanceof AutoCloseable clients) {
+                clients.close();
+            }
         }
     }
 
@@ -82,7 +91,7 @@ final class PausedLeaderRun {
     }
 
     private static CandidateProcess start(
-            String store, String name, Duration ttl, Resource resource, String place, boolean guarded) {
+            String store, String name, Duration ttl, LedgerKind resource, String place, boolean guarded) {
         return CandidateProcess.start(name, LedgerMain.command(store, name, ttl, resource, place, guarded));
     }
 

@@ -16,16 +16,16 @@ import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The resources that leaders write, each with its guard and without. */
-public enum Resource {
+public enum Resource implements LedgerKind {
     FILE {
         @Override
-        Ledger open(String place, LeaseStore store, boolean guarded) {
+        public Ledger open(String place, LeaseStore store, boolean guarded) {
             return guarded ? new FileLedger(FileGuard.at(Path.of(place))) : new PlainFileLedger(Path.of(place));
         }
     },
     DATABASE {
         @Override
-        Ledger open(String place, LeaseStore store, boolean guarded) throws Exception {
+        public Ledger open(String place, LeaseStore store, boolean guarded) throws Exception {
             PGSimpleDataSource dataSource = new PGSimpleDataSource();
             dataSource.setUrl(place);
             return guarded ? new DatabaseLedger(dataSource, guard(dataSource)) : new PlainDatabaseLedger(dataSource);
@@ -39,28 +39,20 @@ public enum Resource {
     },
     OBJECT {
         @Override
-        Ledger open(String place, LeaseStore store, boolean guarded) {
+        public Ledger open(String place, LeaseStore store, boolean guarded) {
             HttpClient client = HttpClient.newHttpClient();
             return guarded
                     ? new ObjectLedger(ObjectGuard.on(client).build(URI.create(place)))
-                    : new PlainObjectLedger(client, URI.create(place));
+                    : new PlainObjectLedger(client, URI.create(place), (request, body) -> {});
         }
     },
     /** Keys of the election's own store, which only Mandate and etcd guard. */
     STORE {
         @Override
-        Ledger open(String place, LeaseStore store, boolean guarded) {
+        public Ledger open(String place, LeaseStore store, boolean guarded) {
             return guarded
                     ? new StoreLedger(StoreGuard.on((EtcdStore) store, place), place)
                     : new PlainStoreLedger(store, place);
         }
-    };
-
-    /**
-     * Opens a ledger in the resource.
-     *
-     * @param place a path, a JDBC URL, a URI or a key
-     * @param store the store of the election
-     */
-    abstract Ledger open(String place, LeaseStore store, boolean guarded) throws Exception;
+    }
 }

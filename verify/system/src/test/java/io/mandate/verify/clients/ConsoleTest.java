@@ -151,6 +151,34 @@ class ConsoleTest {
     }
 
     @Test
+    void showsWhatABrowserWouldHideAndScrollsToTheChosenElection() throws Exception {
+        try (ProcessCluster cluster =
+                        ProcessCluster.of(TestedServer.mandate(), 1, directory).start();
+                EtcdStore store = connect(cluster);
+                ElectionRuntime runtime = ElectionRuntime.create()) {
+            store.compareAndSet("odd ", 0, "a  b\nc" + Character.toString(0x202e) + "d e", 0)
+                    .toCompletableFuture()
+                    .join();
+            browser.driver.get(cluster.node(0).clientUrl() + "/console#section=keys");
+            browser.await("#key-rows", "odd␣ a␣␣b↵ cU\\+202Ed e");
+
+            ElectionBuilder candidates = Election.on(store).runtime(runtime).ttl(Duration.ofMinutes(1));
+            for (int i = 10; i < 70; i++) {
+                candidates.name("job-" + i).join().runInEveryTerm(term -> {});
+            }
+            browser.follow("Elections");
+            browser.await("#election-rows", "job-11 .* job-50 .* job-69 ");
+            browser.follow("job-11");
+            browser.await("#election h2", "job-11");
+
+            assertThat(browser.driver.executeScript(
+                            "return document.querySelector('#term-rows').getBoundingClientRect().top < innerHeight"))
+                    .isEqualTo(true);
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
+
+    @Test
     void showsPartitionsAsTheyMove() throws Exception {
         showsPartitions(300);
     }

@@ -69,7 +69,6 @@ class SecurityTranscriptTest {
             service role get writer
             service member list
             service endpoint health
-            service endpoint status
             service compaction 1
             service snapshot save refused.db
             service move-leader SECOND

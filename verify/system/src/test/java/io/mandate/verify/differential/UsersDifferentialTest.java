@@ -2,6 +2,8 @@ package io.mandate.verify.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.etcdapi.AuthStatusRequest;
+import io.mandate.etcdapi.StatusRequest;
 import io.mandate.verify.differential.source.RequestsOfUsers;
 import io.mandate.verify.differential.source.RequestsOfUsers.Call;
 import io.mandate.verify.differential.step.Step;
@@ -91,7 +93,18 @@ class UsersDifferentialTest {
                 .isGreaterThan(requests / 20);
     }
 
+    /** etcd 3.6 tells every user the status, and 3.7 tells anybody whether authentication is enabled. */
+    private static boolean isAnsweredByLaterEtcd(Call call, StepAnswer refusal) {
+        boolean isNotRoot = refusal.text().endsWith("permission denied");
+        return call.request() instanceof AuthStatusRequest
+                ? isNotRoot || refusal.text().endsWith("user name is empty")
+                : isNotRoot && call.request() instanceof StatusRequest;
+    }
+
     private static Optional<String> deliberate(Call call, StepAnswer expected, StepAnswer actual) {
+        if (actual.isOk() && isAnsweredByLaterEtcd(call, expected)) {
+            return Optional.of("deliberate status-without-root");
+        }
         return Stream.of(UnaryCall.values())
                 .filter(unary -> unary.method().equals(call.method()))
                 .flatMap(unary -> DeliberateDifference.ALL.stream()

@@ -39,6 +39,10 @@ class PausedLeaderTest {
     @AutoClose
     private static ObjectServer objects;
 
+    private interface Places {
+        String named(String name) throws SQLException;
+    }
+
     @BeforeAll
     static void start() throws IOException {
         cluster = ProcessCluster.of(TestedServer.mandate(), 3, directory).start();
@@ -70,26 +74,32 @@ class PausedLeaderTest {
         return "etcd://" + String.join(",", cluster.endpoints());
     }
 
-    private static PausedLeaderRun.Report run(String store, Resource resource, boolean guarded, int rounds)
-            throws Exception {
+    private static PausedLeaderRun.Report run(
+            String store, LedgerKind resource, Places places, boolean guarded, int rounds) throws Exception {
         String scheme = store.substring(0, store.indexOf(':'));
-        String place = place(resource, scheme + "-" + guarded + "-" + rounds);
+        String place = places.named(scheme + "-" + guarded + "-" + rounds);
         PausedLeaderRun.Report report = PausedLeaderRun.run(store, resource, place, guarded, rounds);
         System.out.println(scheme + ", " + resource + (guarded ? " guarded: " : " without a guard: ") + report);
         return report;
     }
 
     private static void assertRefused(String store, Resource resource, int rounds) throws Exception {
-        PausedLeaderRun.Report report = run(store, resource, true, rounds);
+        assertRefused(run(store, resource, name -> place(resource, name), true, rounds));
+    }
+
+    private static void assertRefused(PausedLeaderRun.Report report) {
         assertThat(report.staleWritesAccepted()).isZero();
-        assertThat(report.staleWritesRefused()).isEqualTo(rounds);
+        assertThat(report.staleWritesRefused()).isEqualTo(report.rounds());
         assertThat(report.lost()).isZero();
-        assertThat(report.acknowledged()).isGreaterThanOrEqualTo(rounds);
+        assertThat(report.acknowledged()).isGreaterThanOrEqualTo(report.rounds());
     }
 
     private static void assertAccepted(String store, Resource resource, int rounds) throws Exception {
-        PausedLeaderRun.Report report = run(store, resource, false, rounds);
-        assertThat(report.staleWritesAccepted()).isEqualTo(rounds);
+        assertAccepted(run(store, resource, name -> place(resource, name), false, rounds));
+    }
+
+    private static void assertAccepted(PausedLeaderRun.Report report) {
+        assertThat(report.staleWritesAccepted()).isEqualTo(report.rounds());
         assertThat(report.lost()).isPositive();
     }
 
@@ -122,6 +132,29 @@ class PausedLeaderTest {
             assertRefused(running.address(), store.resource, rounds);
             assertAccepted(running.address(), store.resource, rounds);
         }
+    }
+
+    private static void assertGuardNeeded(ServedResource resource, int rounds) throws Exception {
+        try (ServedResource.Running running = resource.start()) {
+            assertRefused(run(mandate(), resource, running.places()::apply, true, rounds));
+            assertAccepted(run(mandate(), resource, running.places()::apply, false, rounds));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MONGODB_TRANSACTION", "S3"})
+    @Timeout(300)
+    @Tag("servers")
+    void theResourceMayBeOnAnotherServer(ServedResource resource) throws Exception {
+        assertGuardNeeded(resource, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void twentyTimesOnEachOtherResource(ServedResource resource) throws Exception {
+        assertGuardNeeded(resource, 20);
     }
 
     @Test

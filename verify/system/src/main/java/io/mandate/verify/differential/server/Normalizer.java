@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.mandate.etcdapi.LeaseLeasesResponse;
 import io.mandate.etcdapi.LeaseStatus;
 import io.mandate.etcdapi.LeaseTimeToLiveResponse;
+import io.mandate.etcdapi.StatusResponse;
 import io.mandate.verify.differential.step.StepAnswer;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
  * of leases. Whether such a field is set remains visible.
  */
 public final class Normalizer {
-    private static final Pattern PATCH_VERSION = Pattern.compile("(\\d+\\.\\d+)\\.\\d+");
+    private static final Pattern MINOR_VERSION = Pattern.compile("(\\d+)\\.\\d+\\.\\d+");
     private static final Long SET = 1L;
 
     /** By the field's full name; applied only to fields that are set. */
@@ -31,7 +32,7 @@ public final class Normalizer {
             Map.entry("etcdserverpb.Member.peerURLs", url -> "url"),
             Map.entry("etcdserverpb.Member.clientURLs", url -> "url"),
             Map.entry("etcdserverpb.AlarmMember.memberID", id -> SET),
-            Map.entry("etcdserverpb.StatusResponse.version", Normalizer::withoutPatch),
+            Map.entry("etcdserverpb.StatusResponse.version", Normalizer::majorOnly),
             Map.entry("etcdserverpb.StatusResponse.dbSize", size -> SET),
             Map.entry("etcdserverpb.StatusResponse.dbSizeInUse", size -> SET),
             Map.entry("etcdserverpb.StatusResponse.leader", id -> SET),
@@ -58,6 +59,14 @@ public final class Normalizer {
         if (rewritten instanceof LeaseLeasesResponse response) {
             return sortLeases(response);
         }
+        if (rewritten instanceof StatusResponse response) {
+            // etcd 3.5 does not have these fields.
+            return response.toBuilder()
+                    .clearStorageVersion()
+                    .clearDbSizeQuota()
+                    .clearDowngradeInfo()
+                    .build();
+        }
         return rewritten;
     }
 
@@ -66,8 +75,8 @@ public final class Normalizer {
         return rule == null ? value : rule.apply(value);
     }
 
-    private static Object withoutPatch(Object version) {
-        return PATCH_VERSION.matcher((String) version).replaceAll("$1.x");
+    private static Object majorOnly(Object version) {
+        return MINOR_VERSION.matcher((String) version).replaceAll("$1.x");
     }
 
     /** The remaining time may differ within the granted time. etcd lists the keys in no particular order. */
