@@ -8,7 +8,9 @@ module io.mandate.store.aws {
     requires transitive software.amazon.awssdk.core;
     requires io.netty.common;
     requires io.netty.transport;
+    requires org.reactivestreams;
     requires org.slf4j;
+    requires software.amazon.awssdk.http;
     requires software.amazon.awssdk.http.nio.netty;
     requires software.amazon.awssdk.identity.spi;
     requires software.amazon.awssdk.profiles;

@@ -71,7 +71,7 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
             B builder, AwsLocation location, Duration timeout, EventLoopGroup network) {
         // An attempt to connect keeps its place in the pool after its request has ended, so its limit stays short.
         Duration connecting = Collections.max(List.of(timeout, NETWORK_TIMEOUT_MIN));
-        builder.httpClientBuilder(NettyNioAsyncHttpClient.builder()
+        NettyNioAsyncHttpClient.Builder http = NettyNioAsyncHttpClient.builder()
                 .eventLoopGroup(SdkEventLoopGroup.create(network))
                 .connectionTimeout(connecting)
                 .tlsNegotiationTimeout(connecting.multipliedBy(2))
@@ -79,7 +79,8 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
                 .readTimeout(NETWORK_TIMEOUT_MAX)
                 .writeTimeout(NETWORK_TIMEOUT_MAX)
                 .connectionMaxIdleTime(CONNECTION_IDLE_MAX)
-                .connectionTimeToLive(CONNECTION_TTL));
+                .connectionTimeToLive(CONNECTION_TTL);
+        builder.httpClientBuilder(location.endpoint().isEmpty() ? http : new ClosingAfterRefusal.Factory(http));
         // Answers are only handed on.
         builder.asyncConfiguration(settings ->
                 settings.advancedOption(SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR, Runnable::run));

@@ -61,10 +61,6 @@ public final class S3Store {
         S3AsyncClientBuilder builder = S3AsyncClient.builder()
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
-        if (location.endpoint().isEmpty()) {
-            return builder;
-        }
-        return builder.forcePathStyle(true)
-                .overrideConfiguration(settings -> settings.addExecutionInterceptor(new ConnectionPerWrite()));
+        return location.endpoint().isEmpty() ? builder : builder.forcePathStyle(true);
     }
 }

@@ -10,9 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -35,6 +37,7 @@ final class S3Server implements AutoCloseable {
     private final Queue<Answer> errors = new ArrayDeque<>();
     private final Set<String> expired = new HashSet<>();
     private final Map<String, Integer> writes = new HashMap<>();
+    private final List<Integer> clientPorts = new ArrayList<>();
 
     S3Server() {
         try {
@@ -68,12 +71,18 @@ final class S3Server implements AutoCloseable {
         return writes.getOrDefault(keyId, 0);
     }
 
+    /** From where each request came. */
+    synchronized List<Integer> clientPorts() {
+        return List.copyOf(clientPorts);
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readAllBytes();
         String path = exchange.getRequestURI().getPath();
         byte[] found;
         Answer answer;
         synchronized (this) {
+            clientPorts.add(exchange.getRemoteAddress().getPort());
             Answer error = errors.poll();
             answer = error == null ? answer(exchange, path, body) : error;
             found = objects.get(path);

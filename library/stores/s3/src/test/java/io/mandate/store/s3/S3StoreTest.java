@@ -12,6 +12,7 @@ import io.mandate.election.store.Stores;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -54,6 +55,27 @@ class S3StoreTest {
         assertThat(third).isNotEqualTo(first);
         assertThat(get(records.compareAndSet("keys/1", first, "late", "a test")))
                 .isEmpty();
+    }
+
+    /** MinIO closes it without saying so. */
+    @Test
+    void theConnectionOfARefusedWriteIsNotUsedAgain() {
+        get(create("keys/1"));
+        for (int i = 0; i < 50; i++) {
+            assertThat(get(create("keys/1"))).isEmpty();
+        }
+
+        // The system may hand out a port again.
+        assertThat(Set.copyOf(server.clientPorts())).hasSizeGreaterThan(40);
+    }
+
+    @Test
+    void acceptedWritesShareTheirConnections() {
+        for (int i = 0; i < 50; i++) {
+            assertThat(get(create("keys/" + i))).isPresent();
+        }
+
+        assertThat(Set.copyOf(server.clientPorts())).hasSizeLessThan(10);
     }
 
     @Test

@@ -1,0 +1,78 @@
+package io.mandate.store.aws;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import org.reactivestreams.Publisher;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.http.SdkHttpResponse;
+import software.amazon.awssdk.http.async.AsyncExecuteRequest;
+import software.amazon.awssdk.http.async.SdkAsyncHttpClient;
+import software.amazon.awssdk.http.async.SdkAsyncHttpResponseHandler;
+import software.amazon.awssdk.utils.AttributeMap;
+
+/**
+ * An HTTP client that gives up the connection of a refused write. MinIO closes it without saying so, and the next write
+ * that took it would have an unknown outcome.
+ *
+ * <p>{@code Connection: close} in the request would not do: the SDK pools a connection unless the <em>answer</em> has
+ * that header. It does close one whose handler throws.
+ */
+record ClosingAfterRefusal(SdkAsyncHttpClient client) implements SdkAsyncHttpClient {
+    private static final int PRECONDITION_FAILED = 412;
+
+    /** The SDK closes only the clients that it has built. */
+    record Factory(SdkAsyncHttpClient.Builder<?> builder) implements SdkAsyncHttpClient.Builder<Factory> {
+        @Override
+        public SdkAsyncHttpClient buildWithDefaults(AttributeMap defaults) {
+            return new ClosingAfterRefusal(builder.buildWithDefaults(defaults));
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> execute(AsyncExecuteRequest request) {
+        return client.execute(AsyncExecuteRequest.builder()
+                .request(request.request())
+                .requestContentPublisher(request.requestContentPublisher())
+                .fullDuplex(request.fullDuplex())
+                .httpExecutionAttributes(request.httpExecutionAttributes())
+                .responseHandler(new Handler(request.responseHandler()))
+                .build());
+    }
+
+    private record Handler(SdkAsyncHttpResponseHandler next) implements SdkAsyncHttpResponseHandler {
+        @Override
+        public void onHeaders(SdkHttpResponse response) {
+            if (response.statusCode() == PRECONDITION_FAILED) {
+                throw AwsServiceException.builder()
+                        .statusCode(PRECONDITION_FAILED)
+                        .awsErrorDetails(AwsErrorDetails.builder()
+                                .errorCode("PreconditionFailed")
+                                .sdkHttpResponse(response)
+                                .build())
+                        .build();
+            }
+            next.onHeaders(response);
+        }
+
+        @Override
+        public void onStream(Publisher<ByteBuffer> body) {
+            next.onStream(body);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            next.onError(failure);
+        }
+    }
+
+    @Override
+    public String clientName() {
+        return client.clientName();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
