@@ -19,6 +19,13 @@ public final class MandateMetadata {
     /** In the grant of a lease: its TTL in milliseconds, where etcd's message has only whole seconds. */
     public static final Metadata.Key<String> TTL_MILLIS = key("mandate-lease-ttl-millis");
 
+    /**
+     * In a stream of renewals of one lease: {@code GRACE/NUMBER}. The lease ends so many milliseconds after the
+     * client's side has closed the connection, unless it is renewed meanwhile. Each stream of the lease has a larger
+     * number. A node that does so repeats the key in its answer.
+     */
+    public static final Metadata.Key<String> LEASE_BINDING = key("mandate-lease-binding");
+
     /** In an empty transaction: a revision, in decimal digits, that the group's revision shall be above. */
     public static final Metadata.Key<String> REVISION_ABOVE = key("mandate-revision-above");
 

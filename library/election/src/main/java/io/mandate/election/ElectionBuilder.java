@@ -28,6 +28,7 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     private String candidate = "";
     private Duration ttl = TTL_DEFAULT;
     private double driftBound = SessionOptions.DRIFT_BOUND_DEFAULT;
+    private Duration grace = Duration.ZERO;
     private int priority;
     private int weight;
     private Optional<Duration> holdLimit = Optional.empty();
@@ -58,6 +59,23 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      */
     public ElectionBuilder ttl(Duration ttl) {
         this.ttl = Objects.requireNonNull(ttl, "ttl");
+        return this;
+    }
+
+    /**
+     * Lets the next candidate lead a short grace after this process' connection to the store was closed, as it is when
+     * the process dies, and not only after the TTL. A leader that is paused or cut off still has its whole TTL.
+     *
+     * <p><b>Two terms can overlap if the store sees a living leader's connection close and the leader does not renew
+     * within the grace, so use this only for work whose writes are guarded.</b>
+     *
+     * <p>Mandate's store and PostgreSQL support it. On other stores a warning is logged, and the TTL applies.
+     *
+     * @param grace the time that a living leader needs to connect again, such as 150 ms within a data centre: at least
+     *     50 ms, and less than the TTL. Zero, the default, turns early take-over off
+     */
+    public ElectionBuilder earlyTakeOver(Duration grace) {
+        this.grace = Objects.requireNonNull(grace, "grace");
         return this;
     }
 
@@ -195,7 +213,7 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
         RuntimeDriver driver = RuntimeAccess.driverOf(runtime);
         return new ElectionSettings(
                 store,
-                SessionOptions.of(ttl, driftBound),
+                SessionOptions.of(ttl, driftBound).withGrace(grace),
                 new ElectionOptions(
                         name,
                         candidateName,

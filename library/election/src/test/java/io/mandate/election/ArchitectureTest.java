@@ -77,6 +77,8 @@ class ArchitectureTest {
             .definedBy("io.mandate.election.internal.store")
             .layer("store")
             .definedBy("io.mandate.election.store")
+            .layer("process")
+            .definedBy("io.mandate.election.internal.process")
             .layer("work")
             .definedBy("io.mandate.election.internal.work")
             .layer("time")
@@ -120,6 +122,7 @@ class ArchitectureTest {
                     "job",
                     "history",
                     "candidacy",
+                    "process",
                     "session",
                     "schedule",
                     "queue",
@@ -149,6 +152,8 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("store", "work", "time", "retry")
             .whereLayer("store")
             .mayNotAccessAnyLayer()
+            .whereLayer("process")
+            .mayOnlyAccessLayers("retry")
             .whereLayer("work")
             .mayOnlyAccessLayers("retry")
             .whereLayer("time")

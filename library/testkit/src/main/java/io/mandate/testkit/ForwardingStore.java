@@ -2,6 +2,7 @@ package io.mandate.testkit;
 
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees;
@@ -55,6 +56,11 @@ public class ForwardingStore implements LeaseStore {
     @Override
     public CompletionStage<Optional<Long>> renew(long leaseId) {
         return inner.renew(leaseId);
+    }
+
+    @Override
+    public LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
+        return inner.bindToConnection(lease, graceMillis, listener);
     }
 
     @Override

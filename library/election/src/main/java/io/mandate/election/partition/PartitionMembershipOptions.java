@@ -17,6 +17,7 @@ record PartitionMembershipOptions(
         String member,
         MemberRecord record,
         Duration ttl,
+        Duration grace,
         Duration rebalanceDelay,
         Duration drainTimeout,
         int historyLength,
@@ -55,6 +56,7 @@ record PartitionMembershipOptions(
                 .name(name)
                 .candidate(member)
                 .ttl(ttl)
+                .earlyTakeOver(grace)
                 .drainTimeout(drainTimeout)
                 .releaseWhenDrainTimesOut()
                 .historyLength(historyLength)

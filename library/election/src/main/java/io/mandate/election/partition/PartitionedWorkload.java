@@ -47,6 +47,7 @@ public final class PartitionedWorkload {
     private String zone = "";
     private final SortedMap<String, String> labels = new TreeMap<>();
     private Duration ttl = TTL_DEFAULT;
+    private Duration grace = Duration.ZERO;
     private Duration rebalanceDelay = PartitionMembershipOptions.REBALANCE_DELAY_DEFAULT;
     private Duration drainTimeout = Duration.ofSeconds(30);
     private int historyLength = HISTORY_LENGTH_DEFAULT;
@@ -144,6 +145,18 @@ public final class PartitionedWorkload {
     }
 
     /**
+     * As {@link io.mandate.election.ElectionBuilder#earlyTakeOver}: a dead member's partitions have new owners after
+     * the grace and the rebalance delay. Two owners can overlap if the store sees a living member's connection close
+     * and the member does not renew within the grace, so use this only for work whose writes are guarded.
+     *
+     * @param grace at least 50 ms, and less than the TTL. Zero, the default, turns early take-over off
+     */
+    public PartitionedWorkload earlyTakeOver(Duration grace) {
+        this.grace = Objects.requireNonNull(grace, "grace");
+        return this;
+    }
+
+    /**
      * How long the members must have been the same before partitions move, so that members that join or leave together
      * cause one rebalance: 0 to 10 minutes. The default is 500 ms. If members keep changing, partitions move after five
      * times this delay.
@@ -211,6 +224,7 @@ public final class PartitionedWorkload {
                 member,
                 new MemberRecord(weight, capacity, zone, false, labels),
                 ttl,
+                grace,
                 rebalanceDelay,
                 drainTimeout,
                 historyLength,

@@ -85,6 +85,20 @@ public interface LeaseStore extends AutoCloseable {
         return renew(leaseId);
     }
 
+    /**
+     * Asks the store to end a lease early: a grace after this client's connection was closed, unless the lease is
+     * renewed meanwhile. That holds from the renewal on that the listener is asked for. Silence is no closed
+     * connection, and neither is a restart or a failover of the store. A store that wraps another one must forward this
+     * method.
+     *
+     * @param lease granted here, and not bound yet
+     * @param graceMillis at least 1, and less than the TTL
+     */
+    default LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
+        listener.unsupported("this store does not report closed connections");
+        return LeaseBinding.NONE;
+    }
+
     /** Ends a lease with its keys; harmless if it has ended. */
     CompletionStage<Void> revoke(long leaseId);
 

@@ -54,7 +54,8 @@ final class TranscriptHost {
         this.log = log;
         SplittableRandom random = new SplittableRandom(number);
         this.session = new Session(SessionOptions.of(Duration.ofMillis(TTL_MILLIS), 0.01), random);
-        this.candidacy = new Candidacy(new CandidacyOptions("billing", number, priority, 10_000 * 1_000_000L), random);
+        this.candidacy =
+                new Candidacy(new CandidacyOptions("billing", number, priority, 10_000 * 1_000_000L, ""), random);
         store.watch(key -> time.plan(
                 ANSWER_MILLIS,
                 () -> receive(() -> {

@@ -7,6 +7,7 @@ import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.ProtocolNegotiationEvent;
+import io.mandate.etcdapi.CallAttributes;
 import io.mandate.server.meter.Refusals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -183,7 +184,8 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
 
         private ProtocolNegotiationEvent described(ProtocolNegotiationEvent event, Channel connection) {
             Attributes.Builder attributes = InternalProtocolNegotiationEvent.getAttributes(event).toBuilder()
-                    .set(CONNECTION, connection);
+                    .set(CONNECTION, connection)
+                    .set(CallAttributes.CLOSED_BY_CLIENT, ConnectionEnd.of(connection)::isByClient);
             if (tls != null) {
                 attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
             }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * now</td></tr>
  *   <tr><td>running</td><td>{@link #expireFirst}, when due</td><td>expiring: its expiry is about to be
  * proposed</td></tr>
+ *   <tr><td>running</td><td>{@link #disconnect} of its connection</td><td>running, due after the grace</td></tr>
  *   <tr><td>running</td><td>{@link #postponeFirst}</td><td>running, checked again later</td></tr>
  *   <tr><td>expiring</td><td>{@link #renew}</td><td>expiring: the outcome of the expiry must be known first</td></tr>
  *   <tr><td>expiring</td><td>{@link #reinstate}, the expiry can never be applied</td><td>running, with its old
@@ -57,6 +58,12 @@ final class LeaseClock {
     private long[] grants = new long[SLOTS_FIRST];
     private long[] ttlMillis = new long[SLOTS_FIRST];
     private long[] deadlines = new long[SLOTS_FIRST];
+    /**
+     * The latest connection on which a lease was renewed; negated if it was renewed on none since. Only as long as the
+     * bound leases need it.
+     */
+    private long[] connections = new long[0];
+
     private int slotsUsed;
 
     /** The slots of leases that were renewed since their start here. */
@@ -81,6 +88,7 @@ final class LeaseClock {
         grants = new long[SLOTS_FIRST];
         ttlMillis = new long[SLOTS_FIRST];
         deadlines = new long[SLOTS_FIRST];
+        connections = new long[0];
         slotsUsed = 0;
         freeSlot = -1;
     }
@@ -150,6 +158,9 @@ final class LeaseClock {
         heap.remove(slot);
         renewed.clear(slot);
         checkpointed.clear(slot);
+        if (slot < connections.length) {
+            connections[slot] = 0;
+        }
         ttlMillis[slot] = 0;
         grants[slot] = freeSlot;
         freeSlot = slot;
@@ -162,8 +173,12 @@ final class LeaseClock {
         }
     }
 
-    /** Moves the deadline of an existing lease to a full TTL from now, unless the lease is expiring. */
-    State renew(Lease lease, long nowNanos) {
+    /**
+     * Moves the deadline of an existing lease to a full TTL from now, unless the lease is expiring.
+     *
+     * @param connection see {@link LeaseItem#connection}
+     */
+    State renew(Lease lease, long connection, long nowNanos) {
         int slot = slotOf(lease, nowNanos);
         if (!heap.contains(slot)) {
             return State.EXPIRING;
@@ -171,7 +186,35 @@ final class LeaseClock {
         deadlines[slot] = Math.max(deadlines[slot], nowNanos + ttlNanos(ttlMillis[slot]));
         renewed.set(slot);
         checkpointed.clear(slot);
+        bind(slot, connection);
         return State.RUNNING;
+    }
+
+    /** A renewal that a paused node passes on late must not bind the lease to a connection that its holder has left. */
+    private void bind(int slot, long connection) {
+        if (connection > 0 && slot >= connections.length) {
+            connections = Arrays.copyOf(connections, ids.length);
+        }
+        if (slot < connections.length) {
+            long latest = Math.abs(connections[slot]);
+            if (connection == 0) {
+                connections[slot] = -latest;
+            } else if (connection >= latest) {
+                connections[slot] = connection;
+            }
+        }
+    }
+
+    /** Makes a running lease due after the grace at the latest, if it is bound to this connection. */
+    void disconnect(Lease lease, long connection, long graceMillis, long nowNanos) {
+        int slot = slotOf(lease, nowNanos);
+        if (slot < connections.length && connections[slot] == connection && heap.contains(slot)) {
+            deadlines[slot] = Math.min(deadlines[slot], nowNanos + ttlNanos(graceMillis));
+            heap.remove(slot);
+            heap.add(slot, deadlines[slot]);
+            // This deadline is not for the next leader: the holder may need longer than the grace to find it.
+            checkpointed.set(slot);
+        }
     }
 
     /** The remaining and the granted time of an existing lease. */

@@ -109,7 +109,32 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
      * {@link ReplicationException}: TOO_MANY_REQUESTS if too many wait here, or the kind of failure of the leader.
      */
     public CompletableFuture<LeaseTime> renew(long leaseId) {
-        return submit(leaseId, LeaderCall.RENEW_LEASES);
+        return submit(LeaseItem.unbound(leaseId), LeaderCall.RENEW_LEASES);
+    }
+
+    /**
+     * As {@link #renew}, and binds the lease to a connection, unless it was renewed on a later one or a member could
+     * not do so as the leader.
+     *
+     * @param connection the holder's number for it, from 1
+     */
+    public CompletableFuture<LeaseTime> renewOn(long leaseId, long connection) {
+        return context.replica.mayBindLeases()
+                ? submit(new LeaseItem(leaseId, connection, 0), LeaderCall.BOUND_LEASES)
+                : renew(leaseId);
+    }
+
+    /**
+     * The holder's side has closed a connection. If the lease is bound to it, it ends after the grace unless it is
+     * renewed. Only the present leader knows of bindings, so a failover leaves a lease its TTL.
+     *
+     * @param graceMillis at least 1
+     * @return as {@link #timeToLive}
+     */
+    public CompletableFuture<LeaseTime> disconnected(long leaseId, long connection, long graceMillis) {
+        return context.replica.mayBindLeases()
+                ? submit(new LeaseItem(leaseId, connection, graceMillis), LeaderCall.BOUND_LEASES)
+                : timeToLive(leaseId);
     }
 
     /** The number of renewals that this node has granted as the leader. */
@@ -122,11 +147,11 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
      * {@link #renew} does.
      */
     public CompletableFuture<LeaseTime> timeToLive(long leaseId) {
-        return submit(leaseId, LeaderCall.LEASE_TIME_TO_LIVE);
+        return submit(LeaseItem.unbound(leaseId), LeaderCall.LEASE_TIME_TO_LIVE);
     }
 
-    private CompletableFuture<LeaseTime> submit(long leaseId, LeaderCall kind) {
-        LeaseRequest.Local request = new LeaseRequest.Local(leaseId, kind, pending);
+    private CompletableFuture<LeaseTime> submit(LeaseItem item, LeaderCall kind) {
+        LeaseRequest.Local request = new LeaseRequest.Local(item, kind, pending);
         if (pending.incrementAndGet() > REQUESTS_MAX) {
             request.fail(tooManyRequests());
         } else {
@@ -137,9 +162,9 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
     }
 
     private CompletableFuture<byte[]> handlePeer(byte[] bytes, LeaderCall kind) {
-        List<Long> leaseIds = LeaseTimesCodec.decodeRequest(bytes, LeaseRequests.PER_MESSAGE_MAX);
-        LeaseRequest.PeerMessage message = new LeaseRequest.PeerMessage(leaseIds, kind, pending);
-        if (pending.addAndGet(leaseIds.size()) > REQUESTS_MAX) {
+        List<LeaseItem> items = LeaseTimesCodec.decodeRequest(kind, bytes, LeaseRequests.PER_MESSAGE_MAX);
+        LeaseRequest.PeerMessage message = new LeaseRequest.PeerMessage(items, kind, pending);
+        if (pending.addAndGet(items.size()) > REQUESTS_MAX) {
             message.fail(tooManyRequests());
         } else {
             incoming.addAll(message.requests);

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A request about one lease. It is completed once, by the keeper's thread or when the keeper ends. */
 abstract sealed class LeaseRequest {
     final long leaseId;
+    final LeaseItem item;
     final LeaderCall kind;
 
     /**
@@ -17,8 +18,9 @@ abstract sealed class LeaseRequest {
      */
     long retryDeadlineNanos;
 
-    private LeaseRequest(long leaseId, LeaderCall kind) {
-        this.leaseId = leaseId;
+    private LeaseRequest(LeaseItem item, LeaderCall kind) {
+        this.item = item;
+        this.leaseId = item.leaseId();
         this.kind = kind;
     }
 
@@ -38,8 +40,8 @@ abstract sealed class LeaseRequest {
         private final AtomicInteger pending;
 
         /** @param pending counts the incomplete requests, this one included */
-        Local(long leaseId, LeaderCall kind, AtomicInteger pending) {
-            super(leaseId, kind);
+        Local(LeaseItem item, LeaderCall kind, AtomicInteger pending) {
+            super(item, kind);
             this.pending = pending;
         }
 
@@ -68,8 +70,8 @@ abstract sealed class LeaseRequest {
         private final PeerMessage message;
         private final int index;
 
-        private Peer(long leaseId, LeaderCall kind, PeerMessage message, int index) {
-            super(leaseId, kind);
+        private Peer(LeaseItem item, LeaderCall kind, PeerMessage message, int index) {
+            super(item, kind);
             this.message = message;
             this.index = index;
         }
@@ -99,10 +101,10 @@ abstract sealed class LeaseRequest {
         private int incomplete;
 
         /** @param pending counts the incomplete requests, those of this message included */
-        PeerMessage(List<Long> leaseIds, LeaderCall kind, AtomicInteger pending) {
+        PeerMessage(List<LeaseItem> items, LeaderCall kind, AtomicInteger pending) {
             this.pending = pending;
-            LeaseRequest[] batch = new LeaseRequest[leaseIds.size()];
-            Arrays.setAll(batch, index -> new Peer(leaseIds.get(index), kind, this, index));
+            LeaseRequest[] batch = new LeaseRequest[items.size()];
+            Arrays.setAll(batch, index -> new Peer(items.get(index), kind, this, index));
             this.requests = List.of(batch);
             this.times = new LeaseTime[batch.length];
             this.incomplete = batch.length;

@@ -84,6 +84,7 @@ final class LeaseRequests {
             proveLeadership();
         } else {
             refusePeerRequests();
+            send(LeaderCall.BOUND_LEASES);
             send(LeaderCall.RENEW_LEASES);
             send(LeaderCall.LEASE_TIME_TO_LIVE);
         }
@@ -134,7 +135,11 @@ final class LeaseRequests {
         Lease lease = found.get();
         if (request.kind == LeaderCall.LEASE_TIME_TO_LIVE) {
             request.complete(context.clock.time(lease, context.nowNanos));
-        } else if (context.clock.renew(lease, context.nowNanos) == LeaseClock.State.EXPIRING) {
+        } else if (request.item.graceMillis() > 0) {
+            context.clock.disconnect(lease, request.item.connection(), request.item.graceMillis(), context.nowNanos);
+            request.complete(context.clock.time(lease, context.nowNanos));
+        } else if (context.clock.renew(lease, request.item.connection(), context.nowNanos)
+                == LeaseClock.State.EXPIRING) {
             ofExpiring.computeIfAbsent(lease.id(), none -> new ArrayList<>(1)).add(request);
         } else if (mayHaveReplicatedEnd(lease)) {
             ofCheckpointed.add(request);
@@ -201,9 +206,9 @@ final class LeaseRequests {
             context.replica
                     .callLeader(
                             kind,
-                            LeaseTimesCodec.encodeRequest(batch.stream()
-                                    .map(request -> request.leaseId)
-                                    .toList()))
+                            LeaseTimesCodec.encodeRequest(
+                                    kind,
+                                    batch.stream().map(request -> request.item).toList()))
                     .whenComplete((response, failure) -> context.loop.execute(() -> {
                         inMessage.remove(batch);
                         onResponse(batch, response, failure);

@@ -1,36 +1,51 @@
 package io.mandate.server.lease;
 
+import io.mandate.server.raft.Replica.LeaderCall;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Requests about leases and their responses on the peer wire. A request is lease ids of 8 bytes each; its response has,
- * for each, the remaining and the granted time in milliseconds, of 8 bytes each.
+ * for each, the remaining and the granted time in milliseconds, of 8 bytes each. For bound leases, each id is followed
+ * by the connection and the grace, of 8 bytes each.
  */
 final class LeaseTimesCodec {
     private static final int LEASE_TIME_BYTES = 2 * Long.BYTES;
 
     private LeaseTimesCodec() {}
 
-    static byte[] encodeRequest(List<Long> leaseIds) {
-        ByteBuffer bytes = ByteBuffer.allocate(leaseIds.size() * Long.BYTES);
-        leaseIds.forEach(bytes::putLong);
+    private static int itemBytes(LeaderCall kind) {
+        return kind == LeaderCall.BOUND_LEASES ? 3 * Long.BYTES : Long.BYTES;
+    }
+
+    static byte[] encodeRequest(LeaderCall kind, List<LeaseItem> items) {
+        ByteBuffer bytes = ByteBuffer.allocate(items.size() * itemBytes(kind));
+        for (LeaseItem item : items) {
+            bytes.putLong(item.leaseId());
+            if (kind == LeaderCall.BOUND_LEASES) {
+                bytes.putLong(item.connection()).putLong(item.graceMillis());
+            }
+        }
         return bytes.array();
     }
 
-    /** @throws IllegalArgumentException if the length is not that of 1 to {@code max} lease ids */
-    static List<Long> decodeRequest(byte[] request, int max) {
-        if (request.length == 0 || request.length % Long.BYTES != 0 || request.length / Long.BYTES > max) {
+    /** @throws IllegalArgumentException if the length is not that of 1 to {@code max} items */
+    static List<LeaseItem> decodeRequest(LeaderCall kind, byte[] request, int max) {
+        int count = request.length / itemBytes(kind);
+        if (count == 0 || request.length % itemBytes(kind) != 0 || count > max) {
             throw new IllegalArgumentException(
                     "a lease request of " + request.length + " bytes does not hold 1 to " + max + " lease ids");
         }
         ByteBuffer bytes = ByteBuffer.wrap(request);
-        List<Long> ids = new ArrayList<>(request.length / Long.BYTES);
+        List<LeaseItem> items = new ArrayList<>(count);
         while (bytes.hasRemaining()) {
-            ids.add(bytes.getLong());
+            items.add(
+                    kind == LeaderCall.BOUND_LEASES
+                            ? new LeaseItem(bytes.getLong(), bytes.getLong(), bytes.getLong())
+                            : LeaseItem.unbound(bytes.getLong()));
         }
-        return ids;
+        return items;
     }
 
     static byte[] encodeResponse(List<LeaseTime> times) {

@@ -98,6 +98,11 @@ public interface Replica {
         return true;
     }
 
+    /** Whether all members are known to handle {@link LeaderCall#BOUND_LEASES}, which came with that format. */
+    default boolean mayBindLeases() {
+        return mayProposeFormat2();
+    }
+
     /** The memory of the node, which all its groups share. */
     default MemoryBudget memory() {
         return MemoryBudget.ofThisJvm();
@@ -141,7 +146,9 @@ public interface Replica {
     /** Calls to the leader other than commands. The codes are part of the peer wire. */
     enum LeaderCall {
         RENEW_LEASES(1),
-        LEASE_TIME_TO_LIVE(2);
+        LEASE_TIME_TO_LIVE(2),
+        /** Renewals on a numbered connection, and ends of such connections. From protocol 3 on. */
+        BOUND_LEASES(3);
 
         private final int code;
 

@@ -28,7 +28,11 @@ final class FakeReplica implements Replica {
         }
     }
 
-    record HeldCall(LeaderCall kind, List<Long> leaseIds, CompletableFuture<byte[]> response) {}
+    record HeldCall(LeaderCall kind, List<LeaseItem> items, CompletableFuture<byte[]> response) {
+        List<Long> leaseIds() {
+            return items.stream().map(LeaseItem::leaseId).toList();
+        }
+    }
 
     final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
     final Queue<CompletableFuture<Long>> proofs = new ArrayDeque<>();
@@ -105,7 +109,9 @@ final class FakeReplica implements Replica {
     @Override
     public CompletableFuture<byte[]> callLeader(LeaderCall kind, byte[] request) {
         HeldCall call = new HeldCall(
-                kind, LeaseTimesCodec.decodeRequest(request, LeaseRequests.PER_MESSAGE_MAX), new CompletableFuture<>());
+                kind,
+                LeaseTimesCodec.decodeRequest(kind, request, LeaseRequests.PER_MESSAGE_MAX),
+                new CompletableFuture<>());
         calls.add(call);
         return call.response;
     }

@@ -22,7 +22,7 @@ class LeaseClockTest {
     }
 
     private State renew(long leaseId, long ttlMillis, long nowMillis) {
-        return clock.renew(new Lease(leaseId, ttlMillis, leaseId * 10), nowMillis * MILLI);
+        return clock.renew(new Lease(leaseId, ttlMillis, leaseId * 10), 0, nowMillis * MILLI);
     }
 
     private LeaseTime time(long leaseId, long ttlMillis, long nowMillis) {
@@ -97,7 +97,7 @@ class LeaseClockTest {
         due(100, 10);
         clock.reinstate(new Expiry(1, 7));
         clock.end(new Expiry(1, 7));
-        assertThat(clock.renew(new Lease(1, 100, 8), 0)).isEqualTo(State.EXPIRING);
+        assertThat(clock.renew(new Lease(1, 100, 8), 0, 0)).isEqualTo(State.EXPIRING);
         clock.end(new Expiry(1, 8));
         assertThat(clock.size()).isZero();
     }
@@ -206,7 +206,7 @@ class LeaseClockTest {
                         assertThat(deadlines.values()).as("seed %d", seed).allMatch(deadline -> deadline > cutoff);
                     }
                     default -> {
-                        tested.renew(lease, now * MILLI);
+                        tested.renew(lease, 0, now * MILLI);
                         long ttl = tested.time(lease, now * MILLI).remainingMillis();
                         deadlines.put(id, now + ttl);
                     }

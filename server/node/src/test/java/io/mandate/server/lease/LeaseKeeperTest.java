@@ -218,7 +218,8 @@ class LeaseKeeperTest {
     @Test
     void theLeaderAnswersPeersAndAFollowerDoesNotForwardTheirRequests() {
         leadWith(1, 1_000);
-        byte[] request = LeaseTimesCodec.encodeRequest(List.of(1L, 2L));
+        byte[] request = LeaseTimesCodec.encodeRequest(
+                LeaderCall.RENEW_LEASES, List.of(LeaseItem.unbound(1), LeaseItem.unbound(2)));
         CompletableFuture<byte[]> response = replica.callHandler(LeaderCall.RENEW_LEASES, request);
         runOnce();
         replica.proveAll();

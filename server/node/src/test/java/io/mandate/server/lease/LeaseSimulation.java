@@ -303,7 +303,7 @@ final class LeaseSimulation {
 
     private static void forward(FakeReplica.HeldCall call, SimulatedNode to) {
         to.replica
-                .callHandler(call.kind(), LeaseTimesCodec.encodeRequest(call.leaseIds()))
+                .callHandler(call.kind(), LeaseTimesCodec.encodeRequest(call.kind(), call.items()))
                 .whenComplete((response, failure) -> {
                     if (failure == null) {
                         call.response().complete(response);

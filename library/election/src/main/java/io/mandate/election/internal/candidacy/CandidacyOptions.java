@@ -9,17 +9,18 @@ import io.mandate.election.internal.queue.CandidateKeys;
  * @param candidacyId distinguishes the candidates of one process and lease; never used again in this process
  * @param priority 0 to {@value #PRIORITY_MAX}: a leader hands over to a waiting candidate with a higher one
  * @param pollNanos how often to look without a notification: the longest delay after a lost one
+ * @param processMark by which a successor on this host recognises the keys; empty for none
  */
-public record CandidacyOptions(String election, long candidacyId, int priority, long pollNanos) {
+public record CandidacyOptions(String election, long candidacyId, int priority, long pollNanos, String processMark) {
     /** The highest priority. */
     public static final int PRIORITY_MAX = 100;
 
     /** The largest weight. */
     public static final int WEIGHT_MAX = 1_000_000;
 
-    /** The key of one entry: lease, candidate, entry, and the rank. */
+    /** The key of one entry: lease, candidate, entry, process, and the rank. */
     String key(long leaseId, long entry, Rank rank) {
-        return own(leaseId) + Long.toHexString(entry) + rank.suffix();
+        return own(leaseId) + Long.toHexString(entry) + CandidateKeys.marked(processMark) + rank.suffix();
     }
 
     /** The prefix of all keys of this candidate on this lease. */

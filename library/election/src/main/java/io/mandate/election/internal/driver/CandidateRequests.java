@@ -67,7 +67,10 @@ final class CandidateRequests {
         };
         ask(effect.attempt(), entries, found -> {
             warnIfCrowded(found);
-            return new CandidacyEvent.Looked(effect.attempt(), found);
+            // After a failure the candidacy looks again soon.
+            return loop.predecessors().revokeAmong(options.name(), found)
+                    ? new CandidacyEvent.Failed(effect.attempt())
+                    : new CandidacyEvent.Looked(effect.attempt(), found);
         });
     }
 

@@ -68,8 +68,12 @@ public final class ElectionDriver {
                 loop.scheduler(),
                 loop.random(),
                 loop.historyWarnings());
-        CandidacyOptions candidacy =
-                new CandidacyOptions(options.name(), CANDIDACIES.incrementAndGet(), options.priority(), pollNanos);
+        CandidacyOptions candidacy = new CandidacyOptions(
+                options.name(),
+                CANDIDACIES.incrementAndGet(),
+                options.priority(),
+                pollNanos,
+                loop.predecessors().ownMark());
         this.candidate = new Candidate(loop, settings, candidacy, history);
         this.schedules = new Schedules(this);
         this.participant = new Participant(

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.driver;
 
+import io.mandate.election.internal.process.ProcessMarks;
 import io.mandate.election.internal.time.LoopFactory;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.time.SystemScheduler;
@@ -61,7 +62,8 @@ public final class RuntimeDriver {
         this.threads = new OwnedThreads();
         this.workers = workers(threads);
         this.monitors = new Monitors(workers);
-        this.loops = new StoreLoops(name -> new SystemScheduler(threads.named(name)), monitors);
+        this.loops =
+                new StoreLoops(name -> new SystemScheduler(threads.named(name)), monitors, ProcessMarks::ofThisProcess);
         this.seeds = () -> ThreadLocalRandom.current().nextLong();
         this.keepAlive = new KeepAlive(threads.named(KEEP_ALIVE));
         this.hasHook = true;
@@ -75,10 +77,15 @@ public final class RuntimeDriver {
      * @param seed of all random choices
      */
     public RuntimeDriver(LoopFactory virtualLoops, long seed) {
+        this(virtualLoops, seed, ProcessMarks.NONE);
+    }
+
+    /** A runtime in virtual time, of a process that knows which others have ended. */
+    public RuntimeDriver(LoopFactory virtualLoops, long seed, ProcessMarks marks) {
         this.threads = new OwnedThreads();
         this.workers = workers(threads);
         this.monitors = new Monitors(workers);
-        this.loops = new StoreLoops(virtualLoops, monitors);
+        this.loops = new StoreLoops(virtualLoops, monitors, () -> marks);
         this.seeds = () -> seed;
         this.keepAlive = new KeepAlive(threads.named(KEEP_ALIVE));
         this.hasHook = false;

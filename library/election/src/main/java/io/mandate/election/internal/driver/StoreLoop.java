@@ -2,6 +2,7 @@ package io.mandate.election.internal.driver;
 
 import io.mandate.election.TermEnd;
 import io.mandate.election.internal.history.HistoryWarnings;
+import io.mandate.election.internal.process.ProcessMarks;
 import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.session.Session;
 import io.mandate.election.internal.session.SessionEffect;
@@ -46,6 +47,8 @@ final class StoreLoop {
     private final SupervisedLoop scheduler;
     private final Mailbox mailbox = new Mailbox();
     private final StoreOutages outages;
+    private final EarlyTakeOver earlyTakeOver;
+    private final Predecessors predecessors;
     private final HistoryWarnings historyWarnings;
     private final RandomGenerator random;
     private final SessionOptions options;
@@ -63,7 +66,13 @@ final class StoreLoop {
     private @Nullable HeldLease lease;
     private boolean closing;
 
-    StoreLoop(LeaseStore store, SessionOptions options, Scheduler loop, long seed, Monitors monitors) {
+    StoreLoop(
+            LeaseStore store,
+            SessionOptions options,
+            Scheduler loop,
+            long seed,
+            Monitors monitors,
+            ProcessMarks marks) {
         this.monitors = monitors;
         this.options = options;
         this.random = new SplittableRandom(seed);
@@ -73,6 +82,9 @@ final class StoreLoop {
         this.outages = new StoreOutages(leases, scheduler, options.standstillNanos());
         this.historyWarnings =
                 new HistoryWarnings(scheduler, () -> lastFailure().isEmpty());
+        this.earlyTakeOver =
+                new EarlyTakeOver(leases, options, () -> scheduler.executeFirst(() -> on(new SessionEvent.RenewNow())));
+        this.predecessors = new Predecessors(leases, marks);
         this.lastTerm = scheduler.now();
         Session session = new Session(options, random);
         SessionEffect.Handler effects = new Effects();
@@ -87,6 +99,10 @@ final class StoreLoop {
     /** The store, for requests that somebody waits for. */
     LeaseStore store() {
         return lanes.campaigns();
+    }
+
+    Predecessors predecessors() {
+        return predecessors;
     }
 
     Lanes lanes() {
@@ -212,6 +228,7 @@ final class StoreLoop {
             HeldLease begun =
                     new HeldLease(effect.leaseId(), effect.deadline(), scheduler.now(), options.standstillNanos());
             lease = begun;
+            earlyTakeOver.leaseBegan(effect.leaseId());
             candidates.forEach(candidate -> candidate.leaseBegan(begun));
             LOG.debug(
                     "lease-began lease={} store=\"{}\"",
@@ -240,6 +257,7 @@ final class StoreLoop {
         public void ended(SessionEffect.Ended effect) {
             Objects.requireNonNull(lease, "only what is held ends").end(effect.why());
             lease = null;
+            earlyTakeOver.leaseEnded();
             candidates.forEach(candidate -> candidate.leaseEnded(effect.why()));
             if (effect.why() != TermEnd.RESIGNED) {
                 LOG.warn(
@@ -330,6 +348,7 @@ final class StoreLoop {
     /** Ends the loop at once. From any thread. */
     void end() {
         scheduler.close();
+        earlyTakeOver.close();
         closed.complete(null);
     }
 }

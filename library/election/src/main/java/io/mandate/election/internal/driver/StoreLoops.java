@@ -1,5 +1,6 @@
 package io.mandate.election.internal.driver;
 
+import io.mandate.election.internal.process.ProcessMarks;
 import io.mandate.election.internal.session.SessionOptions;
 import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.internal.time.LoopFactory;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The loops of one runtime: one for each store and TTL, for as long as an election uses it. Thread-safe. */
@@ -39,6 +41,7 @@ final class StoreLoops {
 
     private final LoopFactory factory;
     private final Monitors monitors;
+    private final Supplier<ProcessMarks> marks;
     private final Map<Key, Shared> loops = new HashMap<>();
     /** All loops that have not ended, also those that no election uses any more. */
     private final Set<StoreLoop> running = new HashSet<>();
@@ -49,7 +52,9 @@ final class StoreLoops {
     private long opened;
     private boolean closed;
 
-    StoreLoops(LoopFactory factory, Monitors monitors) {
+    /** @param marks asked for when an election begins, because it reads files */
+    StoreLoops(LoopFactory factory, Monitors monitors, Supplier<ProcessMarks> marks) {
+        this.marks = marks;
         this.monitors = monitors;
         this.factory = factory;
     }
@@ -87,7 +92,8 @@ final class StoreLoops {
     synchronized StoreLoop use(LeaseStore store, SessionOptions options, long seed) {
         requireOpen();
         Shared shared = loops.computeIfAbsent(key(store, options), unused -> {
-            StoreLoop loop = new StoreLoop(store, options, factory.open("mandate-loop-" + ++opened), seed, monitors);
+            StoreLoop loop = new StoreLoop(
+                    store, options, factory.open("mandate-loop-" + ++opened), seed, monitors, marks.get());
             running.add(loop);
             return new Shared(loop);
         });

@@ -2,6 +2,7 @@ package io.mandate.election.internal.queue;
 
 import io.mandate.election.store.Entry;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -21,7 +22,20 @@ public final class CandidateKeys {
     /** The part after the prefix. Go prints a negative lease with a sign. */
     private static final Pattern CANDIDATE = Pattern.compile("-?[0-9a-f]{1,16}(-[^/:]*)?");
 
+    private static final Pattern MARK = Pattern.compile("-x([0-9a-f]{16})(?:-[^/:]*)?$");
+
     private CandidateKeys() {}
+
+    /** The part of a key that names its process by a mark of 16 hexadecimal digits; empty for the empty mark. */
+    public static String marked(String processMark) {
+        return processMark.isEmpty() ? "" : "-x" + processMark;
+    }
+
+    /** The mark in the key of a candidate; empty if it has none. */
+    public static String processMark(String key) {
+        Matcher found = MARK.matcher(key);
+        return found.find() ? found.group(1) : "";
+    }
 
     /** The prefix of the keys of all candidates. Other keys may have it too. */
     public static String prefix(String election) {

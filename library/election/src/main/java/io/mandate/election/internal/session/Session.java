@@ -93,6 +93,9 @@ public final class Session {
     private final RandomGenerator random;
     private State state = new State.Idle();
     private long attempts;
+    /** Renewals that have failed since the last one succeeded, or one was asked for. */
+    private int failures;
+
     private Moment lastEvent = new Moment(0, 0);
 
     /**
@@ -198,6 +201,7 @@ public final class Session {
             if (state instanceof State.Held held) {
                 held.sent.sent(event.attempt()).ifPresent(sent -> {
                     Deadline deadline = Deadline.of(sent, event.ttlMillis(), options.driftBound());
+                    failures = 0;
                     SentRequests unanswered = held.sent.after(event.attempt());
                     become(new State.Held(held.leaseId, deadline, sent, false, unanswered, nextRenewal(sent)));
                     effects.add(new SessionEffect.Extended(held.leaseId, deadline));
@@ -222,7 +226,7 @@ public final class Session {
             } else if (state instanceof State.Held held
                     && held.sent.sent(event.attempt()).isPresent()) {
                 boolean isLatest = event.attempt() == attempts;
-                Moment next = isLatest ? now.plusNanos(options.answerNanosMax() / 4) : held.next;
+                Moment next = isLatest ? now.plusNanos(options.retryNanos(failures++)) : held.next;
                 become(held.sent(held.sent.without(event.attempt())).next(next));
             }
         }
@@ -230,6 +234,7 @@ public final class Session {
         @Override
         public void renewNow(SessionEvent.RenewNow event) {
             if (state instanceof State.Held held) {
+                failures = 0;
                 become(held.next(now));
             }
         }

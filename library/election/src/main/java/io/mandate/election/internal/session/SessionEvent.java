@@ -26,7 +26,7 @@ public sealed interface SessionEvent {
         void close(Close event);
     }
 
-    /** The last renewal was one of a holder that waits, and now it leads: see {@code LeaseStore.renewStandby}. */
+    /** A holder that waited leads now, or the connection that its lease is bound to is new or lost. */
     record RenewNow() implements SessionEvent {
         @Override
         public void accept(Handler handler) {

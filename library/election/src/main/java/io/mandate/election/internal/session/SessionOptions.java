@@ -8,8 +8,12 @@ import java.time.Duration;
  * @param ttlMillis the requested TTL; {@value #TTL_MILLIS_MIN} to {@value #TTL_MILLIS_MAX}
  * @param driftBound how much slower this machine's clocks may run than the store's, as a fraction from 0 to
  *     {@value #DRIFT_BOUND_MAX}; see {@link Deadline}
+ * @param graceMillis how long the lease outlives a closed connection; 0 for its whole TTL
  */
-public record SessionOptions(long ttlMillis, double driftBound) {
+public record SessionOptions(long ttlMillis, double driftBound, long graceMillis) {
+    /** Below, a living holder has no time to connect again. */
+    public static final long GRACE_MILLIS_MIN = 50;
+
     /** Below, one garbage collection or one slow disk ends leases. */
     public static final long TTL_MILLIS_MIN = 100;
 
@@ -22,6 +26,8 @@ public record SessionOptions(long ttlMillis, double driftBound) {
     /** Ten times what clocks of computers may be off without being reported as defect. */
     public static final double DRIFT_BOUND_DEFAULT = 0.01;
 
+    private static final int TRIES_PER_GRACE = 10;
+
     /** Checks the bounds; the message of the refusal names the value, the bound and what to do. */
     public SessionOptions {
         if (ttlMillis < TTL_MILLIS_MIN || ttlMillis > TTL_MILLIS_MAX) {
@@ -31,6 +37,23 @@ public record SessionOptions(long ttlMillis, double driftBound) {
             throw new IllegalArgumentException("a drift bound of " + driftBound + " is not between 0 and "
                     + DRIFT_BOUND_MAX + ": give a fraction, such as 0.01 for one percent");
         }
+    }
+
+    /** Without early take-over. */
+    public SessionOptions(long ttlMillis, double driftBound) {
+        this(ttlMillis, driftBound, 0);
+    }
+
+    /** With the grace of an early take-over, in whole milliseconds, rounded down; zero for none. */
+    public SessionOptions withGrace(Duration grace) {
+        boolean inBounds = grace.compareTo(Duration.ofMillis(GRACE_MILLIS_MIN)) >= 0
+                && grace.compareTo(Duration.ofMillis(ttlMillis)) < 0;
+        if (!inBounds && !grace.isZero()) {
+            throw new IllegalArgumentException("an early take-over after " + grace + " is not at least "
+                    + GRACE_MILLIS_MIN + " ms and less than the TTL of " + ttlMillis
+                    + " ms: choose the time that a living leader needs to connect again, such as 150 ms");
+        }
+        return new SessionOptions(ttlMillis, driftBound, grace.toMillis());
     }
 
     /** Options with the TTL in whole milliseconds, rounded down. Refuses as the constructor does. */
@@ -59,6 +82,17 @@ public record SessionOptions(long ttlMillis, double driftBound) {
     /** A holder renews after a third of the TTL at most, so one that has not run for half of it was suspended. */
     public long standstillNanos() {
         return ttlMillis * 1_000_000 / 2;
+    }
+
+    /**
+     * The pause after a failed renewal. The grace may be running then, so the first tries follow each other quickly,
+     * for twice that time.
+     */
+    long retryNanos(int failuresBefore) {
+        long usualNanos = answerNanosMax() / 4;
+        return graceMillis > 0 && failuresBefore < 2 * TRIES_PER_GRACE
+                ? Math.min(usualNanos, graceMillis * 1_000_000 / TRIES_PER_GRACE)
+                : usualNanos;
     }
 
     /** The time after which a request without an answer is sent again: several fit into one TTL. */

@@ -5,6 +5,7 @@ import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalDelete;
 import io.mandate.election.store.ConditionalPut;
 import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees;
@@ -117,6 +118,15 @@ public final class CheckedStore implements LeaseStore {
     @Override
     public CompletionStage<Optional<Long>> renewStandby(long leaseId) {
         return ask("renewStandby", () -> adapter.renewStandby(leaseId));
+    }
+
+    @Override
+    public LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
+        Watch checked = watching(
+                "bindToConnection",
+                Long.toHexString(lease.leaseId()),
+                () -> adapter.bindToConnection(lease, graceMillis, listener)::close);
+        return checked::close;
     }
 
     @Override

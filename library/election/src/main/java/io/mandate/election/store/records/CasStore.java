@@ -1,10 +1,13 @@
 package io.mandate.election.store.records;
 
+import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -72,6 +75,39 @@ public interface CasStore extends AutoCloseable {
      */
     default Watch watch(String name, Runnable changed) {
         return Watch.NONE;
+    }
+
+    /**
+     * Keeps a connection open whose end other clients can see by {@link #closedAmong}, and opens another one whenever
+     * it is lost. This is for {@link io.mandate.election.store.LeaseStore#bindToConnection}. Does not block.
+     *
+     * @param ttlMillis neither side may close the connection because the other has been silent for less than this
+     */
+    default LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
+        listener.unsupported("this store does not report closed connections");
+        return LeaseBinding.NONE;
+    }
+
+    /**
+     * Those of some {@linkplain #keepConnection kept connections} that were closed. One that has ended with its server,
+     * in a restart or a failover, is not among them.
+     *
+     * @param connections their names; at most {@link CasGuarantees#readAllMax}
+     */
+    default CompletionStage<Set<String>> closedAmong(Set<String> connections) {
+        return CompletableFuture.completedFuture(Set.of());
+    }
+
+    /** Is told of a kept connection, on any thread and in the order of events, and returns at once. */
+    interface ConnectionListener {
+        /** A connection is open. Its name is short, not empty, and that of no other connection. */
+        void opened(String name);
+
+        /** That connection is lost. */
+        void lost();
+
+        /** There is no connection, and there may never be one. The reason is for the log. */
+        void unsupported(String reason);
     }
 
     /** Fails all requests that are under way, and all later ones. Closes what the adapter has opened, and no more. */

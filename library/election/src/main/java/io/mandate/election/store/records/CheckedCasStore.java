@@ -1,10 +1,12 @@
 package io.mandate.election.store.records;
 
 import io.mandate.election.internal.store.AdapterCall;
+import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.Watch;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Makes sure that an adapter keeps the contract of {@link CasStore}: what it throws fails the stage. Thread-safe. */
@@ -51,6 +53,16 @@ final class CheckedCasStore implements CasStore {
     @Override
     public Watch watch(String name, Runnable changed) {
         return adapter.watch(name, changed);
+    }
+
+    @Override
+    public LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
+        return adapter.keepConnection(ttlMillis, listener);
+    }
+
+    @Override
+    public CompletionStage<Set<String>> closedAmong(Set<String> connections) {
+        return AdapterCall.ask(adapter, "closedAmong", () -> adapter.closedAmong(connections), Objects::nonNull);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.mandate.election.internal.work.OwnedThreads;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestLimits;
@@ -31,9 +32,9 @@ import java.util.random.RandomGenerator;
  * compare-and-set only, so a paused holder that wakes cannot take back an ended lease (dynamodb-lock-client #62, #116).
  *
  * <p>A lease ends only while a client observes it. The candidate behind a leader looks at its lease twice in a TTL, so
- * a dead leader is replaced after one to one and a half of it. The lease of a candidate that waits lasts five times as
- * long, because nobody needs to know at once that it has died. A client that would not stay for so long calls
- * {@link #endIfAbandoned}.
+ * a dead leader is replaced after one to one and a half of it. The lease of that candidate lasts almost twice as long,
+ * and that of the others five times, because nobody needs to know at once that they have died. A client that would not
+ * stay for so long calls {@link #endIfAbandoned}.
  *
  * <p>Versions are unique within a directory: among keys that are equal up to their last slash. A list has the keys of
  * one directory, without those of the directories below it. A watch looks at the store again and again, unless the
@@ -188,17 +189,17 @@ public final class EmulatedLeases implements LeaseStore {
 
     @Override
     public CompletionStage<Optional<Long>> renew(long leaseId) {
-        return askForLease(() -> renew(leaseId, false));
+        return askForLease(() -> renew(leaseId, Holder.LEADING));
     }
 
     @Override
     public CompletionStage<Optional<Long>> renewStandby(long leaseId) {
-        return askForLease(() -> renew(leaseId, true));
+        return askForLease(() -> renew(leaseId, watches.observesLeader() ? Holder.NEXT : Holder.WAITING));
     }
 
     /** The first renewal after a failover finds the new epoch. It does not wait for the deletions that it repeats. */
-    private CompletionStage<Optional<Long>> renew(long leaseId, boolean standby) {
-        return leases.renew(leaseId, standby).thenApply(ttl -> {
+    private CompletionStage<Optional<Long>> renew(long leaseId, Holder holder) {
+        return leases.renew(leaseId, holder).thenApply(ttl -> {
             for (Deletions.Deletion deletion : deletions.of(leaseId)) {
                 if (deletion.epoch() < leases.epoch()) {
                     keys.delete(deletion.key(), deletion.creation()).thenRun(() -> deletions.repeated(deletion));
@@ -206,6 +207,11 @@ public final class EmulatedLeases implements LeaseStore {
             }
             return ttl;
         });
+    }
+
+    @Override
+    public LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
+        return new BoundLease(leases, loop, lease.leaseId(), graceMillis, listener).open(store, lease.ttlMillis());
     }
 
     @Override

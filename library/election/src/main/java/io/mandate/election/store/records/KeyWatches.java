@@ -4,15 +4,14 @@ import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.Watch;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +37,9 @@ final class KeyWatches implements Keys.Listener {
 
     /** The pause before a poll, as a part of the time since the last change. */
     private static final int POLLS_SINCE_CHANGE = 4;
+
+    /** How late a write may be visible, as a part of the TTL. */
+    private static final int LAGS_PER_TTL = 20;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -94,11 +96,18 @@ final class KeyWatches implements Keys.Listener {
             this.name = name;
             this.ofStore = records.watch(name, () -> keys.find(name));
         }
+
+        List<Entry> observed() {
+            return watches.stream()
+                    .flatMap(watch -> Stream.ofNullable(watch.observed()))
+                    .toList();
+        }
     }
 
     private final Records records;
     private final Leases leases;
     private final Keys keys;
+    private final ClosedConnections connections;
     private final Scheduler loop;
     private final Map<String, WatchedRecord> watched = new HashMap<>();
     private Scheduler.@Nullable Timer timer;
@@ -110,6 +119,7 @@ final class KeyWatches implements Keys.Listener {
         this.leases = leases;
         this.loop = loop;
         this.keys = new Keys(records, leases, loop, random, this);
+        this.connections = new ClosedConnections(records, leases, loop, this::pollNow);
     }
 
     Keys keys() {
@@ -166,6 +176,24 @@ final class KeyWatches implements Keys.Listener {
         }
     }
 
+    private void pollNow(long leaseId) {
+        for (WatchedRecord record : watched.values()) {
+            if (record.observed().stream().anyMatch(entry -> entry.leaseId() == leaseId)) {
+                record.changed = loop.now();
+                record.due = record.due == null ? null : record.changed;
+            }
+        }
+        plan();
+    }
+
+    /** Whether this client waits directly behind one that leads. */
+    boolean observesLeader() {
+        return watched.values().stream()
+                .flatMap(record -> record.observed().stream())
+                .flatMap(entry -> leases.lastKnown(entry.leaseId()).stream())
+                .anyMatch(lease -> lease.isOf(Holder.LEADING));
+    }
+
     private void poll() {
         timer = null;
         wakeAt = null;
@@ -181,10 +209,7 @@ final class KeyWatches implements Keys.Listener {
 
     private void poll(WatchedRecord record) {
         record.due = null;
-        List<Entry> observed = new ArrayList<>();
-        for (KeyWatch watch : record.watches) {
-            Optional.ofNullable(watch.observed()).ifPresent(observed::add);
-        }
+        List<Entry> observed = record.observed();
         boolean reads =
                 !records.guarantees().watches() && !record.watches.stream().allMatch(KeyWatch::isOfOwnKey);
         (reads ? keys.find(record.name).thenApply(found -> true) : CompletableFuture.completedFuture(true))
@@ -193,6 +218,9 @@ final class KeyWatches implements Keys.Listener {
                 .whenComplete((ended, failure) -> {
                     Moment now = loop.now();
                     record.due = now.plusNanos(pauseNanos(record, now));
+                    if (ended != null) {
+                        observed.forEach(entry -> looked(record, entry));
+                    }
                     if (ended != null && !ended.isEmpty()) {
                         keys.lastKnown(record.name).ifPresent(last -> found(record.name, last));
                         observed.stream()
@@ -201,6 +229,26 @@ final class KeyWatches implements Keys.Listener {
                     }
                     plan();
                 });
+    }
+
+    /**
+     * If the next candidate has missed a write, nobody may be left who observes its leader. The leader's TTL counts
+     * from when this client has seen its lease, so that should be now.
+     */
+    private void looked(WatchedRecord record, Entry observed) {
+        connections.observe(observed.leaseId());
+        boolean isLate = leases.lastKnown(observed.leaseId())
+                .filter(lease -> lease.isOf(Holder.NEXT)
+                        && leases.untilOverNanos(lease.leaseId()).orElse(0) < lease.ttlMillis() * NANOS_PER_MILLI)
+                .isPresent();
+        if (isLate) {
+            String directory = observed.key().substring(0, observed.key().lastIndexOf('/') + 1);
+            keys.lastKnown(record.name).stream()
+                    .flatMap(found -> livingEntries(found, directory).stream())
+                    .filter(entry -> entry.leaseId() != 0)
+                    .findFirst()
+                    .ifPresent(leader -> leases.hasEnded(leader.leaseId()));
+        }
     }
 
     private long pauseNanos(WatchedRecord record, Moment now) {
@@ -221,16 +269,29 @@ final class KeyWatches implements Keys.Listener {
         return Math.max(floor, Math.min(longest, soon));
     }
 
-    /**
-     * A holder that waits itself is looked at half as often. If its lease may be over before the next look, that look
-     * is then.
-     */
+    /** If the lease may be over before the next look, that look is then. */
     private long pauseNanos(Entry observed) {
-        long pauseNanos = leases.lastKnown(observed.leaseId())
-                .map(lease -> lease.ttlMillis() * NANOS_PER_MILLI / (lease.lastsMillis() > lease.ttlMillis() ? 1 : 2))
-                .orElse(POLL_NANOS_WITHOUT_LEASE);
+        long pauseNanos =
+                leases.lastKnown(observed.leaseId()).map(this::pauseNanos).orElse(POLL_NANOS_WITHOUT_LEASE);
         long untilOverNanos = leases.untilOverNanos(observed.leaseId()).orElse(pauseNanos) + NANOS_PER_MILLI;
         return Math.min(pauseNanos, Math.max(0, untilOverNanos));
+    }
+
+    /**
+     * A holder that waits itself is looked at half as often. The next candidate writes as often as that, and is looked
+     * at just afterwards, if its wall clock agrees with this one.
+     */
+    private long pauseNanos(LeaseRecord lease) {
+        long ttlNanos = lease.ttlMillis() * NANOS_PER_MILLI;
+        if (lease.isOf(Holder.LEADING)) {
+            return ttlNanos / 2;
+        }
+        if (!lease.isOf(Holder.NEXT)) {
+            return ttlNanos;
+        }
+        long halfLagNanos = ttlNanos / LAGS_PER_TTL / 2;
+        long sinceWriteNanos = loop.now().wallNanos() - lease.writtenAtMillis() * NANOS_PER_MILLI;
+        return halfLagNanos + Math.floorMod(halfLagNanos - sinceWriteNanos, ttlNanos);
     }
 
     /** Plans the next poll once for all changes of a run of the loop. */

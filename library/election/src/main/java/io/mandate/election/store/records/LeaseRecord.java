@@ -9,14 +9,41 @@ package io.mandate.election.store.records;
  * @param renewals only so that each renewal writes something else
  * @param lives false for what is left of a lease that has ended
  * @param writtenAtMillis since 1970 by the holder's wall clock, when it sent this write; 0 if it has not said so. Only
- *     a hint for {@link AbandonedLeases}. It is an optional last field, which clients that do not know it leave out and
- *     read past, so that they share elections with those that do
+ *     a hint for {@link AbandonedLeases}. It is optional: clients that do not know it leave it out and read past it, so
+ *     that they share elections with those that do
+ * @param connection optional in the same way
  */
-record LeaseRecord(long leaseId, long ttlMillis, long lastsMillis, long renewals, boolean lives, long writtenAtMillis) {
+record LeaseRecord(
+        long leaseId,
+        long ttlMillis,
+        long lastsMillis,
+        long renewals,
+        boolean lives,
+        long writtenAtMillis,
+        Connection connection) {
     private static final String KIND = "mandate-lease-2";
 
-    LeaseRecord renewed(long nextLastsMillis, long nowMillis) {
-        return new LeaseRecord(leaseId, ttlMillis, nextLastsMillis, renewals + 1, lives, nowMillis);
+    /** The holder's {@linkplain CasStore#keepConnection kept connection}, and how long the lease outlives it. */
+    record Connection(String name, long graceMillis) {
+        static final Connection NONE = new Connection("", 0);
+    }
+
+    /** A lease that is bound to no connection. */
+    LeaseRecord(long leaseId, long ttlMillis, long lastsMillis, long renewals, boolean lives, long writtenAtMillis) {
+        this(leaseId, ttlMillis, lastsMillis, renewals, lives, writtenAtMillis, Connection.NONE);
+    }
+
+    boolean isBound() {
+        return !connection.name.isEmpty();
+    }
+
+    boolean isOf(Holder holder) {
+        return lastsMillis == holder.lastsMillis(ttlMillis);
+    }
+
+    LeaseRecord renewed(Holder holder, long nowMillis, Connection present) {
+        return new LeaseRecord(
+                leaseId, ttlMillis, holder.lastsMillis(ttlMillis), renewals + 1, lives, nowMillis, present);
     }
 
     LeaseRecord ended() {
@@ -24,15 +51,15 @@ record LeaseRecord(long leaseId, long ttlMillis, long lastsMillis, long renewals
     }
 
     String content() {
-        return new RecordText.Writer()
+        RecordText.Writer text = new RecordText.Writer()
                 .text(KIND)
                 .number(leaseId)
                 .number(ttlMillis)
                 .number(lastsMillis)
                 .number(renewals)
                 .number(lives ? 1 : 0)
-                .number(writtenAtMillis)
-                .toString();
+                .number(writtenAtMillis);
+        return (isBound() ? text.text(connection.name).number(connection.graceMillis) : text).toString();
     }
 
     String summary() {
@@ -52,6 +79,7 @@ record LeaseRecord(long leaseId, long ttlMillis, long lastsMillis, long renewals
                 reader.number(),
                 reader.number(),
                 reader.number() == 1,
-                reader.isAtEnd() ? 0 : reader.number());
+                reader.isAtEnd() ? 0 : reader.number(),
+                reader.isAtEnd() ? Connection.NONE : new Connection(reader.text(), reader.number()));
     }
 }

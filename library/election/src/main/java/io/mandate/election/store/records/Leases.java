@@ -32,15 +32,12 @@ import java.util.random.RandomGenerator;
  * record again, finds its own ended lease or another lease, and changes neither. So an ended lease can be replaced at
  * once, and the number of records does not grow with the number of past leases.
  *
- * <p>A holder that waits for others renews seldom: its record says that the lease lasts {@value #STANDBY_TTLS} times
- * its TTL, and observers keep to it.
+ * <p>A holder that waits for others renews seldom: its record says how long the lease lasts ({@link Holder}), and
+ * observers keep to it. Only a lease that its holder has bound to a connection ends sooner: {@link ClosedConnections}.
  */
 final class Leases {
     /** Most leases at a time: one for each process that uses the store. Part of the format. */
     static final int LEASES_MAX = 16_384;
-
-    /** How many times its TTL the lease of a waiting holder lasts. */
-    static final int STANDBY_TTLS = 5;
 
     /** New leases are searched for among this many records, and then among twice as many, and so on. */
     private static final int RECORDS_AT_FIRST = 16;
@@ -96,6 +93,8 @@ final class Leases {
 
     /** By record number. */
     private final Map<Long, Held> held = new HashMap<>();
+    /** Of the leases that are held here and bound, by their ids. */
+    private final Map<Long, LeaseRecord.Connection> connections = new HashMap<>();
 
     /**
      * Leases that were found to have ended. The ids of one record do not tell which lease is the later one, because
@@ -224,6 +223,15 @@ final class Leases {
         });
     }
 
+    /** Ends a lease before its time, unless it has been renewed since it was this. */
+    CompletableFuture<Void> endIfStill(LeaseRecord lease) {
+        Seen last = seen.get(numberOf(lease.leaseId()));
+        return last == null || !last.lease.equals(lease)
+                ? CompletableFuture.completedFuture(null)
+                : write(last.version, lease.ended())
+                        .thenAccept(written -> written.ifPresent(version -> ended.add(lease.leaseId())));
+    }
+
     /** Those of some leases that have ended; see {@link #hasEnded}. */
     CompletableFuture<Set<Long>> endedAmong(Collection<Long> leaseIds) {
         Set<Long> found = new HashSet<>();
@@ -256,7 +264,7 @@ final class Leases {
     /** Whether no observer can have ended a lease, because it was written here lately. It may have been revoked. */
     boolean hasTimeLeftHere(long leaseId) {
         return heldHere(leaseId)
-                .filter(last -> last.isSettled() && remainingMillis(last) > 0)
+                .filter(last -> last.isSettled() && !last.lease.isBound() && remainingMillis(last) > 0)
                 .isPresent();
     }
 
@@ -323,33 +331,41 @@ final class Leases {
         });
     }
 
-    /**
-     * Renews a lease.
-     *
-     * @param standby whether the holder only waits for others: then a renewal writes nothing as long as the last one
-     *     lasts for the TTL
-     */
-    CompletableFuture<Optional<Long>> renew(long leaseId, boolean standby) {
-        Optional<Held> last = heldHere(leaseId);
-        if (last.isEmpty()) {
-            return lookAndRenew(leaseId, standby, ATTEMPTS_MAX);
-        }
-        LeaseRecord lease = last.get().lease;
-        return standby && last.get().isSettled() && remainingMillis(last.get()) >= lease.ttlMillis()
-                ? CompletableFuture.completedFuture(Optional.of(lease.ttlMillis()))
-                : renewAt(last.get().version, lease, standby, ATTEMPTS_MAX);
+    /** The next renewals of a lease name this connection. */
+    void bind(long leaseId, LeaseRecord.Connection connection) {
+        connections.put(leaseId, connection);
+        connections.remove(leaseId, LeaseRecord.Connection.NONE);
     }
 
-    private CompletableFuture<Optional<Long>> renewAt(
-            String version, LeaseRecord lease, boolean standby, int attempts) {
+    private LeaseRecord.Connection connectionOf(long leaseId) {
+        return connections.getOrDefault(leaseId, LeaseRecord.Connection.NONE);
+    }
+
+    /** Renews a lease. A holder that waits writes nothing as long as its last write holds, and lasts for the TTL. */
+    CompletableFuture<Optional<Long>> renew(long leaseId, Holder holder) {
+        Optional<Held> last = heldHere(leaseId);
+        if (last.isEmpty()) {
+            return lookAndRenew(leaseId, holder, ATTEMPTS_MAX);
+        }
+        LeaseRecord lease = last.get().lease;
+        boolean holds = lease.lastsMillis() <= holder.lastsMillis(lease.ttlMillis())
+                && lease.connection().equals(connectionOf(leaseId));
+        return holder != Holder.LEADING
+                        && holds
+                        && last.get().isSettled()
+                        && remainingMillis(last.get()) >= lease.ttlMillis()
+                ? CompletableFuture.completedFuture(Optional.of(lease.ttlMillis()))
+                : renewAt(last.get().version, lease, holder, ATTEMPTS_MAX);
+    }
+
+    private CompletableFuture<Optional<Long>> renewAt(String version, LeaseRecord lease, Holder holder, int attempts) {
         Moment sent = loop.now();
-        long lastsMillis = standby ? STANDBY_TTLS * lease.ttlMillis() : lease.ttlMillis();
-        LeaseRecord renewed = lease.renewed(lastsMillis, sent.wallTime().toEpochMilli());
+        LeaseRecord renewed = lease.renewed(holder, sent.wallTime().toEpochMilli(), connectionOf(lease.leaseId()));
         held.computeIfPresent(numberOf(lease.leaseId()), (number, last) -> last.replacing(lease));
         List<Deletions.Deletion> deleted = deletions.of(lease.leaseId());
         return write(version, renewed).thenCompose(written -> {
             if (written.isEmpty()) {
-                return lookAndRenew(lease.leaseId(), standby, attempts - 1);
+                return lookAndRenew(lease.leaseId(), holder, attempts - 1);
             }
             renewed(written.get(), renewed, sent);
             deletions.renewed(renewed, epoch, deleted);
@@ -358,7 +374,7 @@ final class Leases {
     }
 
     /** A lease on which deleted keys may be back is left to run out: its holder still has terms to end. */
-    private CompletableFuture<Optional<Long>> lookAndRenew(long leaseId, boolean standby, int attempts) {
+    private CompletableFuture<Optional<Long>> lookAndRenew(long leaseId, Holder holder, int attempts) {
         long reliedOn = deletions.reliedOn(leaseId);
         return findLiving(leaseId, attempts).thenCompose(living -> {
             if (living.isEmpty()) {
@@ -366,7 +382,7 @@ final class Leases {
             }
             return living.isEmpty() || living.get().lease.renewals() < reliedOn
                     ? CompletableFuture.completedFuture(Optional.empty())
-                    : renewAt(living.get().version, living.get().lease, standby, attempts);
+                    : renewAt(living.get().version, living.get().lease, holder, attempts);
         });
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -199,6 +200,11 @@ final class Records {
                 plan();
             });
         }
+    }
+
+    /** As {@link CasStore#closedAmong}. */
+    CompletableFuture<Set<String>> closedAmong(Set<String> connections) {
+        return ask(() -> store.closedAmong(connections));
     }
 
     /** As {@link CasStore#watch}, but calls on the loop. */

@@ -25,7 +25,7 @@ class CandidacyTest {
     private final Candidacy candidacy = new Candidacy(options(0), new SplittableRandom(1));
 
     private static CandidacyOptions options(int priority) {
-        return new CandidacyOptions("billing", 7, priority, 10_000 * MILLI);
+        return new CandidacyOptions("billing", 7, priority, 10_000 * MILLI, "");
     }
 
     private static HeldLease lease(long id) {

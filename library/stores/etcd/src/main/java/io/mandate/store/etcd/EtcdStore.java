@@ -11,6 +11,7 @@ import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalDelete;
 import io.mandate.election.store.ConditionalPut;
 import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestLimits;
@@ -76,6 +77,9 @@ public final class EtcdStore implements LeaseStore {
     private final Unary unary;
     private final Unary ofLeases;
     private final KeepAlives keepAlives;
+    /** Each lease that is bound to its connection has a stream of its own. */
+    private final Map<Long, KeepAlives> bound = new ConcurrentHashMap<>();
+
     private final Watches watches;
     private final RequestIds requestIds = new RequestIds();
     private final StoreGuarantees guarantees;
@@ -92,7 +96,7 @@ public final class EtcdStore implements LeaseStore {
         this.endpoints = endpoints;
         this.unary = new Unary(endpoints, Endpoints.Lane.KEYS, requestTimeout);
         this.ofLeases = new Unary(endpoints, Endpoints.Lane.LEASES, requestTimeout);
-        this.keepAlives = new KeepAlives(endpoints, requestTimeout);
+        this.keepAlives = new KeepAlives(endpoints, requestTimeout, KeepAlives.Streams.PLAIN);
         this.watches = new Watches(endpoints);
         this.timeoutMillis = requestTimeout.toMillis();
         this.groups = new Greeting(endpoints, timeoutMillis).askGroups(group);
@@ -397,7 +401,7 @@ public final class EtcdStore implements LeaseStore {
 
     @Override
     public CompletableFuture<Optional<Long>> renew(long leaseId) {
-        return keepAlives
+        return bound.getOrDefault(leaseId, keepAlives)
                 .renew(leaseId)
                 .thenApply(seconds -> {
                     if (seconds <= 0) {
@@ -409,6 +413,21 @@ public final class EtcdStore implements LeaseStore {
                 .exceptionally(failure -> {
                     throw translate(failure);
                 });
+    }
+
+    @Override
+    public LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
+        if (groups == 0) {
+            return LeaseStore.super.bindToConnection(lease, graceMillis, listener);
+        }
+        KeepAlives own =
+                new KeepAlives(endpoints, Duration.ofMillis(timeoutMillis), new BoundStreams(graceMillis, listener));
+        bound.put(lease.leaseId(), own);
+        listener.renewNow();
+        return () -> {
+            bound.remove(lease.leaseId(), own);
+            own.close();
+        };
     }
 
     @Override
@@ -526,6 +545,7 @@ public final class EtcdStore implements LeaseStore {
     @Override
     public void close() {
         keepAlives.close();
+        bound.values().forEach(KeepAlives::close);
         watches.close();
         endpoints.close();
     }

@@ -1,5 +1,6 @@
 package io.mandate.store.etcd;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -25,7 +26,22 @@ import org.jspecify.annotations.Nullable;
 final class KeepAlives implements AutoCloseable {
     private record Renewal(long sentNanos, CompletableFuture<Long> answer) {}
 
+    /** Is told of the present stream, one call at a time. */
+    interface Streams {
+        Streams PLAIN = new Streams() {};
+
+        /** What the next stream is opened with. */
+        default ClientInterceptor[] next() {
+            return new ClientInterceptor[0];
+        }
+
+        default void answered() {}
+
+        default void broken() {}
+    }
+
     private final Endpoints endpoints;
+    private final Streams streams;
     private final long timeoutNanos;
     private final Events events = new Events();
 
@@ -33,7 +49,8 @@ final class KeepAlives implements AutoCloseable {
     private @Nullable Stream stream;
     private boolean closed;
 
-    KeepAlives(Endpoints endpoints, Duration timeout) {
+    KeepAlives(Endpoints endpoints, Duration timeout, Streams streams) {
+        this.streams = streams;
         this.endpoints = endpoints;
         this.timeoutNanos = timeout.toNanos();
     }
@@ -77,10 +94,17 @@ final class KeepAlives implements AutoCloseable {
         open.send(leaseId, renewal);
     }
 
-    /** The streams end with their channels, and fail what they owe. */
+    /** The streams end when they owe nothing, or with their channels. */
     @Override
     public void close() {
-        events.handle(() -> closed = true);
+        events.handle(() -> {
+            closed = true;
+            Stream last = stream;
+            stream = null;
+            if (last != null) {
+                last.endIfUnused();
+            }
+        });
     }
 
     private final class Stream implements ClientResponseObserver<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
@@ -101,6 +125,7 @@ final class KeepAlives implements AutoCloseable {
         void open() {
             LeaseGrpc.newStub(link.channel())
                     .withInterceptors(StoreMetadata.requiringLeader())
+                    .withInterceptors(streams.next())
                     .leaseKeepAlive(this);
         }
 
@@ -141,6 +166,11 @@ final class KeepAlives implements AutoCloseable {
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
             link.answered();
+            events.handle(() -> {
+                if (stream == this) {
+                    streams.answered();
+                }
+            });
             events.handle(() -> waiting.computeIfPresent(response.getID(), (leaseId, renewals) -> {
                 Renewal first = renewals.remove();
                 events.afterwards(() -> first.answer.complete(response.getTTL()));
@@ -165,6 +195,7 @@ final class KeepAlives implements AutoCloseable {
                     link.failed(System.nanoTime());
                     endpoints.leave(link);
                 }
+                streams.broken();
             }
             StoreException failure = new StoreException(
                     "renewals to the store at " + endpoints.name() + " broke off: " + why.getMessage(), why);

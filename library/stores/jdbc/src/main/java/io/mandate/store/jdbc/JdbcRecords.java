@@ -1,12 +1,15 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The records of a store in its table. Thread-safe. */
@@ -19,6 +22,11 @@ final class JdbcRecords implements CasStore {
     private final @Nullable Notifications notifications;
     private final RecordWatches watches = new RecordWatches();
     private final CheckedTable table;
+    /** Connections that lead past a pooler, if the user has named any. */
+    private final Connections direct;
+
+    private final Set<KeptConnection> kept = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
     private volatile String timeline = "";
 
     /**
@@ -29,6 +37,7 @@ final class JdbcRecords implements CasStore {
      */
     JdbcRecords(Connections connections, @Nullable Connections listening, JdbcOptions options) {
         this.connections = connections;
+        this.direct = listening == null ? connections : listening;
         this.table = new CheckedTable(options, listening != null, System::nanoTime);
         // A database whose failovers could lose commits unnoticed is refused when it is known: by each request.
         this.guarantees =
@@ -93,7 +102,27 @@ final class JdbcRecords implements CasStore {
     }
 
     @Override
+    public LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
+        KeptConnection connection = new KeptConnection(direct, ttlMillis, listener);
+        kept.add(connection);
+        if (!closed) {
+            connection.start();
+        }
+        return () -> {
+            kept.remove(connection);
+            connection.close();
+        };
+    }
+
+    @Override
+    public CompletableFuture<Set<String>> closedAmong(Set<String> names) {
+        return requests.ask(connection -> KeptConnection.closedAmong(connection, names));
+    }
+
+    @Override
     public void close() {
+        closed = true;
+        kept.forEach(KeptConnection::close);
         requests.close();
         if (notifications != null) {
             notifications.close();

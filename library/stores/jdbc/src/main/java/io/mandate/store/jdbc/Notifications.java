@@ -2,13 +2,10 @@ package io.mandate.store.jdbc;
 
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.records.CasStore;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -200,34 +197,11 @@ final class Notifications {
                 }
                 long testNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMillis);
                 while (isWanted() && testNanos - System.nanoTime() > 0) {
-                    watches.changed(await(connection)::contains);
+                    watches.changed(PostgresDriver.awaitNotifications(connection, WAIT_MILLIS)::contains);
                 }
             }
             Queries.execute(connection, "UNLISTEN " + CHANNEL);
             return true;
         }
-    }
-
-    /** By reflection: a store does not depend on a driver, and JDBC itself has no notifications. */
-    private Set<String> await(Connection connection) throws SQLException {
-        ClassLoader drivers = connection.getClass().getClassLoader();
-        Set<String> records = new HashSet<>();
-        try {
-            Class<?> driver = Class.forName("org.postgresql.PGConnection", true, drivers);
-            Object[] heard = (Object[])
-                    driver.getMethod("getNotifications", int.class).invoke(connection.unwrap(driver), WAIT_MILLIS);
-            Method record = Class.forName("org.postgresql.PGNotification", true, drivers)
-                    .getMethod("getParameter");
-            for (Object notification : heard == null ? new Object[0] : heard) {
-                records.add((String) record.invoke(notification));
-            }
-        } catch (ReflectiveOperationException failure) {
-            Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-            if (cause instanceof SQLException lost) {
-                throw lost;
-            }
-            throw new SQLException("PostgreSQL's driver has no notifications: " + cause, failure);
-        }
-        return records;
     }
 }

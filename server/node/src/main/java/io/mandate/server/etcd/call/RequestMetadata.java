@@ -14,6 +14,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.mandate.etcdapi.AuthGrpc;
+import io.mandate.etcdapi.CallAttributes;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.MandateMetadata;
 import io.mandate.keyspace.api.Request.RequestId;
@@ -21,7 +22,9 @@ import io.mandate.server.etcd.GroupDispatch;
 import io.mandate.server.loop.Stall;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicationException;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *       hexadecimal, is the client session.
  *   <li>{@code mandate-lease-ttl-millis: N}: the TTL of a granted lease in milliseconds, instead of the request's
  *       seconds.
+ *   <li>{@code mandate-lease-binding: GRACE/NUMBER}: see {@link ConnectionBinding}.
  *   <li>{@code mandate-revision-above: N}: an empty transaction raises the revision above N.
  *   <li>{@code mandate-hello: anything}: the response's metadata have {@code mandate-hello: mandate}, by which a client
  *       can tell this server from an etcd, and {@code mandate-groups: N}, the number of groups. (The call's group is
@@ -46,12 +50,15 @@ public final class RequestMetadata implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
     private static final Pattern REQUEST_ID_FORM = Pattern.compile("([0-9a-f]{1,16})/([1-9][0-9]{0,17})");
 
+    private static final Pattern BINDING_FORM = Pattern.compile("([1-9][0-9]{0,8})/([1-9][0-9]{0,17})");
+
     /** The shortest TTL: it must cover renewals at every third of it, and a failover of the store. */
     static final long TTL_MILLIS_MIN = 100;
 
     private static final Context.Key<Boolean> REQUIRES_LEADER = Context.key("requires-leader");
     private static final Context.Key<RequestId> ID = Context.key("request-id");
     private static final Context.Key<Long> TTL = Context.key("lease-ttl-millis");
+    private static final Context.Key<ConnectionBinding> BINDING = Context.key("lease-binding");
     private static final Context.Key<String> ABOVE = Context.key("revision-above");
     private static final Context.Key<Credentials> CREDENTIALS = Context.keyWithDefault("credentials", Credentials.NONE);
 
@@ -91,6 +98,10 @@ public final class RequestMetadata implements ServerInterceptor {
     /** As the client has written it. */
     public static @Nullable String revisionAbove() {
         return ABOVE.get();
+    }
+
+    public static @Nullable ConnectionBinding binding() {
+        return BINDING.get();
     }
 
     public static OptionalLong leaseTtlMillis() {
@@ -145,10 +156,39 @@ public final class RequestMetadata implements ServerInterceptor {
         if (above != null) {
             context = context.withValue(ABOVE, above);
         }
-        ServerCall<ReqT, RespT> identified = metadata.containsKey(HELLO) ? withMandateHeaders(call) : call;
+        ServerCall<ReqT, RespT> identified =
+                metadata.containsKey(HELLO) ? withHeaders(call, Map.of(HELLO, "mandate", GROUPS, groups)) : call;
+        String binding = metadata.get(MandateMetadata.LEASE_BINDING);
+        if (binding != null) {
+            return startBound(binding, context, identified, metadata, next);
+        }
         return context == Context.current()
                 ? next.startCall(identified, metadata)
                 : Contexts.interceptCall(context, identified, metadata, next);
+    }
+
+    private <ReqT, RespT> ServerCall.Listener<ReqT> startBound(
+            String binding,
+            Context context,
+            ServerCall<ReqT, RespT> call,
+            Metadata metadata,
+            ServerCallHandler<ReqT, RespT> next) {
+        Matcher form = BINDING_FORM.matcher(binding);
+        if (!form.matches()) {
+            return refuse(
+                    call,
+                    Status.INVALID_ARGUMENT.withDescription("mandate: metadata mandate-lease-binding '" + binding
+                            + "' is not of the form GRACE/NUMBER: 1 to 999999999 milliseconds, and a number from 1"));
+        }
+        BooleanSupplier closedByClient = call.getAttributes().get(CallAttributes.CLOSED_BY_CLIENT);
+        if (closedByClient == null) {
+            return Contexts.interceptCall(context, call, metadata, next);
+        }
+        ConnectionBinding wanted =
+                new ConnectionBinding(Long.parseLong(form.group(1)), Long.parseLong(form.group(2)), closedByClient);
+        ServerCall<ReqT, RespT> confirming =
+                replica.mayBindLeases() ? withHeaders(call, Map.of(MandateMetadata.LEASE_BINDING, binding)) : call;
+        return Contexts.interceptCall(context.withValue(BINDING, wanted), confirming, metadata, next);
     }
 
     /** What a stalled member still answers, so that an operator can see what is wrong. */
@@ -168,12 +208,12 @@ public final class RequestMetadata implements ServerInterceptor {
                 : Context.current().withValue(CREDENTIALS, credentials);
     }
 
-    private <ReqT, RespT> ServerCall<ReqT, RespT> withMandateHeaders(ServerCall<ReqT, RespT> call) {
+    private static <ReqT, RespT> ServerCall<ReqT, RespT> withHeaders(
+            ServerCall<ReqT, RespT> call, Map<Metadata.Key<String>, String> added) {
         return new SimpleForwardingServerCall<>(call) {
             @Override
             public void sendHeaders(Metadata headers) {
-                headers.put(HELLO, "mandate");
-                headers.put(GROUPS, groups);
+                added.forEach(headers::put);
                 super.sendHeaders(headers);
             }
         };

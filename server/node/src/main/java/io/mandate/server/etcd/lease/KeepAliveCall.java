@@ -44,8 +44,16 @@ public final class KeepAliveCall implements StreamObserver<LeaseKeepAliveRequest
     }
 
     public KeepAliveCall open() {
+        return open(() -> {});
+    }
+
+    /** @param cancelled runs if the client cancels the stream, or its connection ends */
+    KeepAliveCall open(Runnable cancelled) {
         responses.disableAutoRequest();
-        responses.setOnCancelHandler(this::end);
+        responses.setOnCancelHandler(() -> {
+            end();
+            cancelled.run();
+        });
         responses.setOnReadyHandler(this::sendCompleted);
         // The first streams get all at once, which spares them the round trips.
         int more = widen(IN_FLIGHT_MAX, memory.bytesMax() / 4);

@@ -19,6 +19,7 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.AnswerRoom;
 import io.mandate.server.etcd.call.Caller;
+import io.mandate.server.etcd.call.ConnectionBinding;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
 import io.mandate.server.etcd.call.RequestMetadata;
@@ -33,6 +34,7 @@ import io.mandate.server.raft.Replica;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongFunction;
 
 /**
  * The Lease service. The API has whole seconds with etcd's bounds; internally, and in Mandate's metadata, times are in
@@ -119,19 +121,32 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(StreamObserver<LeaseKeepAliveResponse> responses) {
+        ConnectionBinding binding = RequestMetadata.binding();
+        if (binding == null) {
+            return openKeepAlives(responses, keeper::renew, () -> {});
+        }
+        BoundRenewals bound = new BoundRenewals(keeper, binding);
+        return openKeepAlives(responses, bound::renew, bound::cancelled);
+    }
+
+    private KeepAliveCall openKeepAlives(
+            StreamObserver<LeaseKeepAliveResponse> responses,
+            LongFunction<CompletableFuture<LeaseTime>> renew,
+            Runnable cancelled) {
         Caller caller = access.caller(replica);
         KeepAliveCall call = new KeepAliveCall(
                         (ServerCallStreamObserver<LeaseKeepAliveResponse>) responses,
-                        request -> keepAlive(caller, request.getID()),
+                        request -> keepAlive(caller, request.getID(), renew),
                         renewals)
-                .open();
+                .open(cancelled);
         requireLeaderStreams.add(call);
         return call;
     }
 
-    private CompletableFuture<LeaseKeepAliveResponse> keepAlive(Caller caller, long leaseId) {
+    private CompletableFuture<LeaseKeepAliveResponse> keepAlive(
+            Caller caller, long leaseId, LongFunction<CompletableFuture<LeaseTime>> renew) {
         return caller.authorize(Requirement.renewLease(leaseId))
-                .thenCompose(version -> keeper.renew(leaseId))
+                .thenCompose(version -> renew.apply(leaseId))
                 .thenApply(time -> LeaseKeepAliveResponse.newBuilder()
                         .setHeader(headers.now())
                         .setID(leaseId)

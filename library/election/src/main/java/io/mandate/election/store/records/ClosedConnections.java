@@ -1,0 +1,148 @@
+package io.mandate.election.store.records;
+
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Scheduler;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the observed leases whose holders have bound them to a connection that is closed. Confined to the loop.
+ *
+ * <p>When the store reports a connection closed, the lease is read. If the store says the same a grace later, the lease
+ * is ended by compare-and-set on what was read, so any renewal in between saves it. After a failed request, a
+ * connection must be seen open before it counts as closed: what kept this client from the store may keep the holder
+ * too.
+ */
+final class ClosedConnections {
+    private static final int POLLS_PER_GRACE = 3;
+
+    private static final long POLL_NANOS_MIN = 10_000_000;
+
+    /** Also the pause after a failure. */
+    private static final long POLL_NANOS_MAX = 1_000_000_000;
+
+    /** Longer than any pause between two looks at an observed lease. */
+    private static final long INTEREST_NANOS = 15_000_000_000L;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** A lease as it was after its connection was closed, and when its grace is over. */
+    private record Grace(LeaseRecord lease, Moment end) {}
+
+    private static final class Observed {
+        Moment wanted;
+        boolean inDoubt;
+
+        @Nullable
+        Grace grace;
+
+        Observed(Moment wanted) {
+            this.wanted = wanted;
+        }
+    }
+
+    private final Records records;
+    private final Leases leases;
+    private final Scheduler loop;
+    private final LongConsumer changed;
+    private final Map<Long, Observed> observed = new LinkedHashMap<>();
+    private boolean polling;
+
+    /** @param changed gets a lease that has ended, or whose holder has lost its connection and lives */
+    ClosedConnections(Records records, Leases leases, Scheduler loop, LongConsumer changed) {
+        this.records = records;
+        this.leases = leases;
+        this.loop = loop;
+        this.changed = changed;
+    }
+
+    /** Observes the connection of a lease that was just read, if it has one, for some seconds. */
+    void observe(long leaseId) {
+        if (isBound(leaseId)) {
+            Moment now = loop.now();
+            observed.computeIfAbsent(leaseId, first -> new Observed(now)).wanted = now;
+            if (!polling) {
+                polling = true;
+                loop.execute(this::poll);
+            }
+        }
+    }
+
+    private boolean isBound(long leaseId) {
+        return leases.lastKnown(leaseId).filter(LeaseRecord::isBound).isPresent();
+    }
+
+    private void poll() {
+        Moment sent = loop.now();
+        observed.entrySet()
+                .removeIf(
+                        lease -> !isBound(lease.getKey()) || sent.nanosSince(lease.getValue().wanted) > INTEREST_NANOS);
+        List<LeaseRecord> bound = observed.keySet().stream()
+                .flatMap(leaseId -> leases.lastKnown(leaseId).stream())
+                .limit(records.guarantees().readAllMax())
+                .toList();
+        if (bound.isEmpty()) {
+            polling = false;
+            return;
+        }
+        records.closedAmong(
+                        bound.stream().map(lease -> lease.connection().name()).collect(Collectors.toSet()))
+                .thenCompose(closed -> CompletableFuture.allOf(
+                        bound.stream().map(lease -> judge(lease, closed, sent)).toArray(CompletableFuture<?>[]::new)))
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        observed.values().forEach(lease -> lease.inDoubt = true);
+                    }
+                    loop.schedule(failure == null ? pauseNanos(bound) : POLL_NANOS_MAX, this::poll);
+                });
+    }
+
+    private CompletableFuture<Void> judge(LeaseRecord lease, Set<String> closed, Moment asked) {
+        Observed state = Objects.requireNonNull(observed.get(lease.leaseId()), "only a poll forgets leases");
+        Grace grace = state.grace;
+        state.grace = null;
+        if (!closed.contains(lease.connection().name())) {
+            state.inDoubt = false;
+        } else if (!state.inDoubt) {
+            if (grace == null || !grace.lease.equals(lease)) {
+                return beginGrace(state, lease);
+            }
+            if (asked.nanosSince(grace.end) >= 0) {
+                return leases.endIfStill(lease).thenRun(() -> changed.accept(lease.leaseId()));
+            }
+            state.grace = grace;
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> beginGrace(Observed state, LeaseRecord known) {
+        long graceNanos = known.connection().graceMillis() * NANOS_PER_MILLI;
+        return leases.hasEnded(known.leaseId())
+                .thenRun(() -> leases.lastKnown(known.leaseId())
+                        .filter(read -> read.connection().equals(known.connection()))
+                        .ifPresentOrElse(
+                                read -> state.grace = new Grace(read, loop.now().plusNanos(graceNanos)),
+                                () -> changed.accept(known.leaseId())));
+    }
+
+    private long pauseNanos(List<LeaseRecord> bound) {
+        long nanos = POLL_NANOS_MAX;
+        for (LeaseRecord lease : bound) {
+            nanos = Math.min(nanos, lease.connection().graceMillis() * NANOS_PER_MILLI / POLLS_PER_GRACE);
+        }
+        nanos = Math.max(nanos, Math.max(POLL_NANOS_MIN, 2 * records.latencyNanos()));
+        for (Observed lease : observed.values()) {
+            if (lease.grace != null) {
+                nanos = Math.min(nanos, Math.max(0, lease.grace.end.nanosSince(loop.now())));
+            }
+        }
+        return nanos;
+    }
+}

@@ -1,0 +1,52 @@
+package io.mandate.store.etcd;
+
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.mandate.election.store.LeaseBinding;
+import io.mandate.etcdapi.MandateMetadata;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Numbers the streams of a lease that is bound to its connection, and tells its holder of them. Not thread-safe. */
+final class BoundStreams implements KeepAlives.Streams {
+    private final long graceMillis;
+    private final LeaseBinding.Listener holder;
+    private AtomicReference<Metadata> headers = new AtomicReference<>();
+    private long number;
+    private boolean answered;
+
+    BoundStreams(long graceMillis, LeaseBinding.Listener holder) {
+        this.graceMillis = graceMillis;
+        this.holder = holder;
+    }
+
+    @Override
+    public ClientInterceptor[] next() {
+        number++;
+        answered = false;
+        headers = new AtomicReference<>();
+        Metadata binding = new Metadata();
+        binding.put(MandateMetadata.LEASE_BINDING, graceMillis + "/" + number);
+        return new ClientInterceptor[] {
+            MetadataUtils.newAttachHeadersInterceptor(binding),
+            MetadataUtils.newCaptureMetadataInterceptor(headers, new AtomicReference<>())
+        };
+    }
+
+    @Override
+    public void answered() {
+        Metadata received = headers.get();
+        if (!answered && (received == null || !received.containsKey(MandateMetadata.LEASE_BINDING))) {
+            holder.unsupported("the node is in this JVM, or not all members are known to be of a release that has it");
+        }
+        answered = true;
+    }
+
+    /** A stream that never had an answer fails its renewal, which the holder repeats at its own pace. */
+    @Override
+    public void broken() {
+        if (answered) {
+            holder.renewNow();
+        }
+    }
+}

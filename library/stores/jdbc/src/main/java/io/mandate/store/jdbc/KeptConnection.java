@@ -1,0 +1,160 @@
+package io.mandate.store.jdbc;
+
+import io.mandate.election.store.LeaseBinding;
+import io.mandate.election.store.records.CasStore;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * A connection to PostgreSQL that holds an advisory lock with a random key, on a thread of its own. Other clients see
+ * that it was closed when they get the lock. Thread-safe.
+ *
+ * <p>A restart and a failover free all locks too. So the name of a connection has the server's incarnation beside the
+ * key, and a free lock counts only on that incarnation.
+ */
+final class KeptConnection implements LeaseBinding {
+    /** After the crash of one backend the postmaster stays, and begins anew with empty locks and statistics. */
+    private static final String INCARNATION = "concat((extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,"
+            + " '/', (extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time()) * 1000)::bigint)";
+
+    private static final String CLOSED = "SELECT name FROM unnest(string_to_array(?, ' ')) name"
+            + " WHERE CASE WHEN pg_try_advisory_xact_lock_shared(split_part(name, '@', 1)::bigint)"
+            + " THEN split_part(name, '@', 2) = " + INCARNATION + " END";
+
+    /** The server must not close the connection of a holder that is only silent. Older servers lack some of these. */
+    private static final String TOLERATE_SILENCE =
+            "SELECT set_config(name, CASE name WHEN 'tcp_keepalives_idle' THEN ? ELSE '0' END, false) FROM pg_settings"
+                    + " WHERE name IN ('idle_session_timeout', 'tcp_user_timeout', 'tcp_keepalives_idle')";
+
+    /** The most that Linux takes. */
+    private static final long KEEPALIVE_SECONDS_MAX = 32_767;
+
+    /** How long the connection may outlive {@link #close}. */
+    private static final int WAIT_MILLIS = 250;
+
+    /** A statement after so many waits keeps proxies from taking the connection for idle. */
+    private static final int WAITS_PER_TEST = 20;
+
+    /** Leaves the first login after a reset to the renewal, which is the urgent one. */
+    private static final long PAUSE_MILLIS_MIN = 100;
+
+    private static final long PAUSE_MILLIS_MAX = 3_200;
+
+    private static final SecureRandom KEYS = new SecureRandom();
+
+    private final Connections connections;
+    private final Transactions transactions = new Transactions();
+    private final int silenceMillis;
+    private final CasStore.ConnectionListener listener;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    /** Only the thread uses it. */
+    private long pauseMillis = PAUSE_MILLIS_MIN;
+
+    KeptConnection(Connections connections, long ttlMillis, CasStore.ConnectionListener listener) {
+        this.connections = connections;
+        this.silenceMillis = (int) Math.min(Integer.MAX_VALUE, 2 * ttlMillis);
+        this.listener = listener;
+    }
+
+    /** As {@link CasStore#closedAmong}. */
+    static Set<String> closedAmong(Connection connection, Set<String> names) throws SQLException {
+        return Queries.rows(connection, CLOSED, String.join(" ", names)).stream()
+                .map(row -> row.get(0))
+                .collect(Collectors.toSet());
+    }
+
+    void start() {
+        Daemons.start(this::keep, "mandate-jdbc-kept-connection");
+    }
+
+    private void keep() {
+        try {
+            do {
+                pauseMillis = Math.min(PAUSE_MILLIS_MAX, 2 * pauseMillis);
+                try {
+                    use(connections.take());
+                } catch (SQLException | RuntimeException failure) {
+                    if (pauseMillis == PAUSE_MILLIS_MAX && !isClosed()) {
+                        listener.unsupported("no connection can be kept at present: " + failure.getMessage());
+                    }
+                }
+            } while (!closed.await(pauseMillis, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException unexpected) {
+            close();
+        }
+    }
+
+    /** A connection that has had the lock and the settings is of no use to others. */
+    private void use(Connection connection) throws SQLException {
+        String obstacle = "";
+        try {
+            obstacle = NetworkTimeout.run(connection, silenceMillis, limited -> transactions.run(limited, this::hold));
+        } finally {
+            if (obstacle.isEmpty()) {
+                connections.discard(connection);
+            } else {
+                close();
+                listener.unsupported(obstacle);
+                connections.giveBack(connection);
+            }
+        }
+    }
+
+    /** Returns why no connection will do; empty if this one has served. */
+    private String hold(Connection connection) throws SQLException {
+        if (Dialect.of(connection) != Dialect.POSTGRESQL) {
+            return "of the databases, only PostgreSQL reports closed connections";
+        }
+        if (!PostgresDriver.isDirect(connection)) {
+            return "a pooler such as PgBouncer hides the end of a connection from PostgreSQL";
+        }
+        Queries.rows(
+                connection,
+                TOLERATE_SILENCE,
+                Long.toString(Math.min(KEEPALIVE_SECONDS_MAX, 1 + silenceMillis / 1_000)));
+        long key = KEYS.nextLong(Long.MAX_VALUE);
+        Queries.execute(connection, "SELECT pg_advisory_lock(" + key + ")");
+        String named = "";
+        try {
+            while (!isClosed()) {
+                // An administrator who resets the statistics changes the name.
+                String name = key + "@" + incarnation(connection);
+                if (!name.equals(named)) {
+                    named = name;
+                    pauseMillis = PAUSE_MILLIS_MIN;
+                    listener.opened(name);
+                }
+                for (int i = 0; i < WAITS_PER_TEST && !isClosed(); i++) {
+                    PostgresDriver.awaitNotifications(connection, WAIT_MILLIS);
+                }
+            }
+            return "";
+        } finally {
+            if (!named.isEmpty()) {
+                listener.lost();
+            }
+        }
+    }
+
+    private static String incarnation(Connection connection) throws SQLException {
+        String incarnation = Queries.text(connection, "SELECT " + INCARNATION + " WHERE NOT pg_is_in_recovery()");
+        if (incarnation.isEmpty()) {
+            throw new SQLException("the server is a standby");
+        }
+        return incarnation;
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,13 @@
+package io.mandate.server.lease;
+
+/**
+ * What a request says of one lease.
+ *
+ * @param connection the holder's number for the stream that the lease is bound to, from 1; 0 if it is not bound
+ * @param graceMillis if the holder's side has closed that connection, how long the lease outlives it; otherwise 0
+ */
+record LeaseItem(long leaseId, long connection, long graceMillis) {
+    static LeaseItem unbound(long leaseId) {
+        return new LeaseItem(leaseId, 0, 0);
+    }
+}
