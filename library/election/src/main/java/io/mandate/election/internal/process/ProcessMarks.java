@@ -51,12 +51,13 @@ public record ProcessMarks(String own, Set<String> ended) {
             Pattern.compile("\\d+\\.(?<mark>[0-9a-f]{16})\\.(?<scope>[^.]+)\\.(?<pid>\\d{1,10})\\.(?<start>\\d+)");
 
     private static final class OfThisProcess {
-        static final ProcessMarks MARKS = Boolean.parseBoolean(System.getProperty(ENABLED, "true")) && !mayBeCheckpointed()
-                ? take(
-                        System.getProperty("java.io.tmpdir"),
-                        new ProcessTable(Path.of("/proc")),
-                        ProcessHandle.current().pid())
-                : NONE;
+        static final ProcessMarks MARKS =
+                Boolean.parseBoolean(System.getProperty(ENABLED, "true")) && !mayBeCheckpointed()
+                        ? take(
+                                System.getProperty("java.io.tmpdir"),
+                                new ProcessTable(Path.of("/proc")),
+                                ProcessHandle.current().pid())
+                        : NONE;
     }
 
     public ProcessMarks {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The records of a store in its table. Thread-safe. */
@@ -36,6 +37,14 @@ final class JdbcRecords implements CasStore {
      * @param listening where to hear of changes; null for nowhere
      */
     JdbcRecords(Connections connections, @Nullable Connections listening, JdbcOptions options) {
+        this(connections, listening, Notifications::new, options);
+    }
+
+    JdbcRecords(
+            Connections connections,
+            @Nullable Connections listening,
+            BiFunction<Connections, RecordWatches, Notifications> listen,
+            JdbcOptions options) {
         this.connections = connections;
         this.direct = listening == null ? connections : listening;
         this.table = new CheckedTable(options, listening != null, System::nanoTime);
@@ -44,7 +53,7 @@ final class JdbcRecords implements CasStore {
                 CasGuarantees.of("database table " + options.table(), true).withRecordBytesMax(RECORD_BYTES_MAX);
         this.requests =
                 new Requests(connections, guarantees.store(), options.timeout().toMillis());
-        this.notifications = listening == null ? null : new Notifications(listening, watches);
+        this.notifications = listening == null ? null : listen.apply(listening, watches);
     }
 
     @Override

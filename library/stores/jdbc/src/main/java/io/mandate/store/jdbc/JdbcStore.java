@@ -2,6 +2,7 @@ package io.mandate.store.jdbc;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.EmulatedLeases;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -41,6 +42,22 @@ public final class JdbcStore {
     public static LeaseStore on(DataSource dataSource, JdbcOptions options) {
         ConnectionsBesidePool.warnIfImpossible(dataSource);
         return new EmulatedLeases(records(dataSource, options, ConnectionsBesidePool::ifPossible));
+    }
+
+    /**
+     * As {@link #on(DataSource, JdbcOptions)}, and with {@linkplain JdbcOptions#notifications(DataSource)
+     * notifications} where they cannot disturb the application: on PostgreSQL, if the store can log in beside the pool,
+     * and no pooler such as PgBouncer is in between.
+     */
+    public static LeaseStore listeningIfPossible(DataSource dataSource, JdbcOptions options) {
+        Optional<Login> login = PoolLogins.of(dataSource);
+        return login.isEmpty() || options.notifications() != null
+                ? on(dataSource, options)
+                : new EmulatedLeases(new JdbcRecords(
+                        ConnectionsBesidePool.ifPossible(dataSource),
+                        new DriverConnections(login.get()),
+                        Notifications::ifDirect,
+                        options));
     }
 
     /**

@@ -38,6 +38,7 @@ final class Notifications {
     private final Transactions transactions = new Transactions();
     private final RecordWatches watches;
     private final int intervalMillis;
+    private final boolean onlyIfDirect;
     private final CountDownLatch closed = new CountDownLatch(1);
     private boolean begun;
     private volatile @Nullable Listener present;
@@ -48,9 +49,24 @@ final class Notifications {
     }
 
     Notifications(Connections connections, RecordWatches watches, int intervalMillis) {
+        this(connections, watches, intervalMillis, false);
+    }
+
+    private Notifications(Connections connections, RecordWatches watches, int intervalMillis, boolean onlyIfDirect) {
+        this.onlyIfDirect = onlyIfDirect;
         this.connections = connections;
         this.watches = watches;
         this.intervalMillis = intervalMillis;
+    }
+
+    /**
+     * For a user who has not asked for them. A pooler may pass a connection that listens on to the application, whose
+     * driver would collect the notifications for ever.
+     *
+     * @param own closed if there is no use for them
+     */
+    static Notifications ifDirect(Connections own, RecordWatches watches) {
+        return new Notifications(own, watches, INTERVAL_MILLIS, true);
     }
 
     /**
@@ -175,7 +191,12 @@ final class Notifications {
 
         /** Returns when the connection is old, so that its owner can replace it. */
         private boolean hear(Connection connection) throws SQLException {
-            if (Dialect.of(connection) == Dialect.COCKROACHDB) {
+            Dialect dialect = Dialect.of(connection);
+            if (onlyIfDirect && !(dialect == Dialect.POSTGRESQL && PostgresDriver.isDirect(connection))) {
+                close();
+                return true;
+            }
+            if (dialect == Dialect.COCKROACHDB) {
                 // It has no LISTEN, and each failure here would close the store's idle connections.
                 LOG.info("notifications-given-up cause=\"CockroachDB has none\" consequence=\"changes are polled\"");
                 closed.countDown();

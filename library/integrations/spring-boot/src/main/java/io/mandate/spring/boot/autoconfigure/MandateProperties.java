@@ -13,6 +13,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
@@ -33,6 +34,9 @@ import org.springframework.core.env.Environment;
  *     'spring.lifecycle.timeout-per-shutdown-phase'.
  * @param priority Priority of this instance, 0 to 100. A leader hands over to a candidate with a higher one.
  * @param elections Settings of single elections and locks, by name.
+ * @param earlyTakeOver How long the lease outlives this instance's connection to the store, as '150ms'; 0 for the whole
+ *     TTL. Two terms can overlap if a living leader's connection is closed and it does not renew in that time, so use
+ *     this only for guarded work.
  */
 @ConfigurationProperties("mandate")
 public record MandateProperties(
@@ -42,18 +46,44 @@ public record MandateProperties(
         @DefaultValue("5s") Duration ttl,
         @DefaultValue("20s") Duration drainTimeout,
         @DefaultValue("0") int priority,
-        @DefaultValue Map<String, Overrides> elections) {
+        @DefaultValue Map<String, Overrides> elections,
+        @DefaultValue("0s") Duration earlyTakeOver) {
+    @ConstructorBinding
+    public MandateProperties {}
+
+    /** Without early take-over. */
+    public MandateProperties(
+            boolean enabled,
+            @Nullable String election,
+            String candidate,
+            Duration ttl,
+            Duration drainTimeout,
+            int priority,
+            Map<String, Overrides> elections) {
+        this(enabled, election, candidate, ttl, drainTimeout, priority, elections, Duration.ZERO);
+    }
+
     /**
      * What differs in one election.
      *
      * @param ttl TTL of the lease.
      * @param drainTimeout How long work may take to finish in a hand-over.
      * @param priority Priority of this instance, 0 to 100.
+     * @param earlyTakeOver How long the lease outlives the connection to the store; 0 for the whole TTL.
      */
     public record Overrides(
             @Nullable Duration ttl,
             @Nullable Duration drainTimeout,
-            @Nullable Integer priority) {}
+            @Nullable Integer priority,
+            @Nullable Duration earlyTakeOver) {
+        @ConstructorBinding
+        public Overrides {}
+
+        /** With the early take-over of all elections. */
+        public Overrides(@Nullable Duration ttl, @Nullable Duration drainTimeout, @Nullable Integer priority) {
+            this(ttl, drainTimeout, priority, null);
+        }
+    }
 
     ElectionBuilder describe(LeaseStore store, String name) {
         Overrides own = elections.getOrDefault(name, new Overrides(null, null, null));
@@ -61,6 +91,7 @@ public record MandateProperties(
                 .name(name)
                 .candidate(candidate)
                 .ttl(Objects.requireNonNullElse(own.ttl, ttl))
+                .earlyTakeOver(Objects.requireNonNullElse(own.earlyTakeOver, earlyTakeOver))
                 .drainTimeout(Objects.requireNonNullElse(own.drainTimeout, drainTimeout))
                 .priority(Objects.requireNonNullElse(own.priority, priority));
     }

@@ -21,6 +21,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -100,7 +101,7 @@ class StoreConfiguration {
             embedded = new EmbeddedStore(Path.of(directory), properties.embedded());
             return embedded.connect();
         }
-        return on(dataSources.getIfUnique(), properties, classes);
+        return on(dataSources.getIfUnique(), properties, environment, classes);
     }
 
     /**
@@ -135,7 +136,8 @@ class StoreConfiguration {
         }
     }
 
-    private static LeaseStore on(@Nullable DataSource dataSource, StoreProperties properties, ClassLoader classes) {
+    private static LeaseStore on(
+            @Nullable DataSource dataSource, StoreProperties properties, Environment environment, ClassLoader classes) {
         if (dataSource == null) {
             throw new MandateConfigurationException(
                     "Elections need a store, and there is no mandate.store.url and no single or primary DataSource.",
@@ -152,7 +154,14 @@ class StoreConfiguration {
                     + " mandate.store.jdbc.own-connections to true, or to false for checkpoints\"");
             return JdbcStore.borrowing(pool, options);
         }
-        return Boolean.FALSE.equals(own) ? JdbcStore.borrowing(pool, options) : JdbcStore.on(pool, options);
+        if (Boolean.FALSE.equals(own)) {
+            return JdbcStore.borrowing(pool, options);
+        }
+        return Binder.get(environment)
+                        .bind("mandate.store.jdbc.notifications", Boolean.class)
+                        .isBound()
+                ? JdbcStore.on(pool, options)
+                : JdbcStore.listeningIfPossible(pool, options);
     }
 
     /** Only these two are known to lead where their target does. By name, since Spring JDBC is optional. */

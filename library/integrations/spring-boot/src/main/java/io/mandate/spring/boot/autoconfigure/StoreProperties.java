@@ -50,14 +50,15 @@ public record StoreProperties(
      * @param table Name of the table, also with its schema.
      * @param replication Whether a failover of the database may lose commits.
      * @param notifications Whether to hear of changes at once, on PostgreSQL, for one more connection. A hand-over then
-     *     takes milliseconds. A store at a URL always does.
+     *     takes milliseconds. If it is not set, the store does so on a direct connection of its own. A store at a URL
+     *     always does.
      * @param ownConnections Whether the store logs in as the application's pool does, so that the application cannot
      *     take its connections. Otherwise it borrows from the pool. True unless CRaC is on the class path.
      */
     public record Jdbc(
             @DefaultValue("mandate") String table,
             @DefaultValue("undeclared") Replication replication,
-            @DefaultValue("false") boolean notifications,
+            boolean notifications,
             @Nullable Boolean ownConnections) {
         @ConstructorBinding
         public Jdbc {}
