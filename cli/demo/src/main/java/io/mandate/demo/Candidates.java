@@ -29,6 +29,8 @@ final class Candidates implements AutoCloseable {
         }
     }
 
+    static final List<String> NAMES = List.of("ada", "bob", "cyd");
+
     /** Entries for the earlier leader to overwrite. */
     private static final int ENTRIES_OF_THE_NEXT = 10;
 
@@ -49,12 +51,13 @@ final class Candidates implements AutoCloseable {
             String election,
             Path ledger,
             boolean guarded,
-            Duration ttl)
+            Duration ttl,
+            Duration grace)
             throws InterruptedException {
         this.timeline = timeline;
         this.waiting = waiting;
         this.ttl = ttl;
-        for (String name : List.of("ada", "bob", "cyd")) {
+        for (String name : NAMES) {
             List<String> arguments = new ArrayList<>(List.of(
                     "demo-candidate",
                     "--store",
@@ -65,6 +68,8 @@ final class Candidates implements AutoCloseable {
                     name,
                     "--ttl",
                     ttl.toMillis() + "ms",
+                    "--early-take-over",
+                    grace.toMillis() + "ms",
                     "--ledger",
                     ledger.toString()));
             if (guarded) {
@@ -159,6 +164,24 @@ final class Candidates implements AutoCloseable {
         waiting.until(
                 ENTRIES_OF_THE_NEXT + " entries of the leaders after " + leader.name(),
                 () -> entriesOfOthers(leader) >= ENTRIES_OF_THE_NEXT);
+    }
+
+    /** Kills the leader with SIGKILL; returns when another candidate leads and has written. */
+    void kill(Leader leader) throws InterruptedException {
+        mark();
+        waiting.release(leader.process);
+        timeline.note("kill -9 %s, whose TTL is %d s", leader.name(), ttl.toSeconds());
+        long killedNanos = System.nanoTime();
+        leader.process.close();
+        Leader next = nextLeader(leader);
+        double millis = (System.nanoTime() - killedNanos) / 1e6;
+        awaitEntry(next);
+        timeline.check(
+                Long.parseLong(next.token) > Long.parseLong(leader.token),
+                "%s leads %.0f ms later with token %s, and writes",
+                next.name(),
+                millis,
+                next.token);
     }
 
     /** Counts the entries of all others: on a busy machine the next leader may lose its term too. */

@@ -1,5 +1,6 @@
 package io.mandate.demo;
 
+import io.mandate.election.Election;
 import io.mandate.election.guard.file.FileGuard;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionedWorkload;
@@ -18,11 +19,12 @@ public final class ChildProcesses {
 
     /** Campaigns, and writes the ledger at {@code path} while it leads. */
     public static void candidate(
-            String store, String election, String candidate, Duration ttl, Path path, boolean guarded)
+            String store, String election, String candidate, Duration ttl, Duration grace, Path path, boolean guarded)
             throws Exception {
         Ledger ledger = guarded ? new FileLedger(FileGuard.at(path)) : new PlainFileLedger(path);
         try (LeaseStore connected = DemoStore.connect(store)) {
-            new LedgerKeeper(ledger).run(connected, election, candidate, ttl);
+            new LedgerKeeper(ledger)
+                    .run(Election.on(connected).name(election).ttl(ttl).earlyTakeOver(grace), candidate);
         }
     }
 

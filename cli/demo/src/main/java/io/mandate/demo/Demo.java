@@ -42,6 +42,9 @@ public record Demo(
                 Attempt.until(ttlMin, attempt -> PartitionedDemo.show(timeline, waiting, nodes, attempt), retry);
             } else {
                 LedgerDemo demo = new LedgerDemo(timeline, waiting, nodes);
+                if (store == null || store.startsWith("jdbc:postgresql:")) {
+                    Attempt.until(ttlMin, demo::killed, retry);
+                }
                 Attempt.until(ttlMin, demo::guarded, retry);
                 Attempt.until(ttlMin, demo::unguarded, retry);
             }

@@ -15,14 +15,18 @@ import io.mandate.store.etcd.Endpoint;
 import io.mandate.store.etcd.EtcdOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** The scenes of {@code mandate demo}: candidates write a file, and a leader is stopped in the middle of a write. */
+/** The scenes of {@code mandate demo}: candidates write a file, and a leader is killed, or stopped in a write. */
 final class LedgerDemo {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration LONG_TTL = Duration.ofSeconds(10);
+    private static final Duration GRACE = Duration.ofMillis(150);
 
     private final Timeline timeline;
     private final Waiting waiting;
@@ -34,11 +38,30 @@ final class LedgerDemo {
         this.nodes = nodes;
     }
 
+    void killed(Attempt attempt) throws Exception {
+        timeline.note("--- early take-over: a lease ends %d ms after its connection", GRACE.toMillis());
+        Path path = nodes.workplace(attempt.named("early-ledger"));
+        String election = nodes.nameInStore(attempt.named("early"));
+        Duration ttl = Collections.max(List.of(LONG_TTL, attempt.ttl()));
+        try (Candidates candidates = new Candidates(timeline, waiting, nodes, election, path, true, ttl, GRACE);
+                LeaseStore store = nodes.connect()) {
+            waiting.until(
+                    "all candidates to campaign",
+                    () -> StoredElections.candidates(store, election)
+                            .handle((queue, tooBusy) -> queue != null && queue.size() == Candidates.NAMES.size())
+                            .toCompletableFuture()
+                            .join());
+            candidates.kill(candidates.leader());
+            checkLedger(new FileLedger(FileGuard.at(path)), candidates);
+        }
+    }
+
     void guarded(Attempt attempt) throws Exception {
         timeline.note("--- with a guard: a versioned file that compares fencing tokens");
         Path path = nodes.workplace(attempt.named("ledger"));
         String election = nodes.nameInStore(attempt.named("guarded"));
-        try (Candidates candidates = new Candidates(timeline, waiting, nodes, election, path, true, attempt.ttl());
+        try (Candidates candidates =
+                        new Candidates(timeline, waiting, nodes, election, path, true, attempt.ttl(), Duration.ZERO);
                 LeaseStore store = nodes.connect()) {
             Candidates.Leader leader = candidates.leader();
             if (!nodes.isEmpty()) {
@@ -64,7 +87,8 @@ final class LedgerDemo {
         timeline.note("--- the same without the guard: a plain file, written by the present leader");
         Path path = nodes.workplace(attempt.named("plain-ledger"));
         String election = nodes.nameInStore(attempt.named("unguarded"));
-        try (Candidates candidates = new Candidates(timeline, waiting, nodes, election, path, false, attempt.ttl())) {
+        try (Candidates candidates =
+                new Candidates(timeline, waiting, nodes, election, path, false, attempt.ttl(), Duration.ZERO)) {
             Candidates.Leader leader = candidates.leader();
             candidates.stopInTheMiddleOfAWrite(leader);
             candidates.wake(leader);

@@ -2,6 +2,7 @@ package io.mandate.demo;
 
 import io.mandate.election.CandidateClosedException;
 import io.mandate.election.Election;
+import io.mandate.election.ElectionBuilder;
 import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.store.LeaseStore;
@@ -33,8 +34,11 @@ public final class LedgerKeeper {
 
     /** Campaigns and leads until this process is asked to end. */
     public void run(LeaseStore store, String election, String candidate, Duration ttl) throws Exception {
-        try (Election joined =
-                Election.on(store).name(election).candidate(candidate).ttl(ttl).join()) {
+        run(Election.on(store).name(election).ttl(ttl), candidate);
+    }
+
+    void run(ElectionBuilder election, String candidate) throws Exception {
+        try (Election joined = election.candidate(candidate).join()) {
             report("joined");
             joined.runWhileLeading(term -> lead(term, candidate));
         } catch (CandidateClosedException ended) {

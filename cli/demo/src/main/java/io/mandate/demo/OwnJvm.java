@@ -24,6 +24,11 @@ public final class OwnJvm {
 
     /** The command line of {@code mandate} with these arguments, on the same JVM and classes. */
     public static List<String> command(List<String> arguments) {
+        return command(List.of("-D" + STARTER + "=" + ProcessHandle.current().pid()), arguments);
+    }
+
+    /** As {@link #command(List)}, for a process that outlives this one. */
+    public static List<String> command(List<String> jvmOptions, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
@@ -32,7 +37,7 @@ public final class OwnJvm {
                 .lines()
                 .filter(option -> !option.isEmpty())
                 .forEach(command::add);
-        command.add("-D" + STARTER + "=" + ProcessHandle.current().pid());
+        command.addAll(jvmOptions);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
         command.addAll(arguments);
         return command;

@@ -28,13 +28,16 @@ public final class DemoCandidateCommand implements Callable<Integer> {
     @Option(names = "--ttl", required = true, converter = DurationConverter.class)
     private Duration ttl;
 
+    @Option(names = "--early-take-over", defaultValue = "0s", converter = DurationConverter.class)
+    private Duration grace;
+
     @Option(names = "--guarded")
     private boolean guarded;
 
     @Override
     public Integer call() throws Exception {
         Logging.silence();
-        ChildProcesses.candidate(store, election, candidate, ttl, path, guarded);
+        ChildProcesses.candidate(store, election, candidate, ttl, grace, path, guarded);
         return ExitCode.OK;
     }
 }
