@@ -17,6 +17,7 @@ import io.mandate.cli.election.JobsCommand;
 import io.mandate.cli.election.LeaderCommand;
 import io.mandate.cli.election.LockCommand;
 import io.mandate.cli.election.PartitionsCommand;
+import io.mandate.cli.election.ReleaseCommand;
 import io.mandate.cli.election.RunCommand;
 import io.mandate.cli.election.StoreCommand;
 import io.mandate.cli.kv.CasCommand;
@@ -50,6 +51,7 @@ final class Commands {
             "server",
             "prepare",
             "run",
+            "release-when-gone",
             "elect",
             "lock",
             "leader",
@@ -112,6 +114,7 @@ final class Commands {
             case "server" -> ServerCommand.class;
             case "prepare" -> PrepareCommand.class;
             case "run" -> RunCommand.class;
+            case "release-when-gone" -> ReleaseCommand.class;
             case "elect" -> ElectCommand.class;
             case "lock" -> LockCommand.class;
             case "leader" -> LeaderCommand.class;

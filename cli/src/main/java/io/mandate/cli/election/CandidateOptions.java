@@ -1,10 +1,12 @@
 package io.mandate.cli.election;
 
+import io.mandate.cli.supervise.SupervisedCommand;
 import io.mandate.cli.support.DurationConverter;
 import io.mandate.cli.support.SettingException;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -27,6 +29,16 @@ final class CandidateOptions {
     Duration ttl;
 
     @Option(
+            names = "--early-take-over",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            defaultValue = "0s",
+            description = "On Mandate and PostgreSQL, end the lease so long after this process' connection was closed,"
+                    + " as 150ms (default: only after the TTL). Two leaders can overlap if a living one does not"
+                    + " reconnect in that time, so use it only if the resource compares the token.")
+    Duration earlyTakeOver;
+
+    @Option(
             names = "--candidate",
             paramLabel = "NAME",
             description = "The name of this candidate (default: host name and process id).")
@@ -40,11 +52,22 @@ final class CandidateOptions {
             description = "A leader hands over to a waiting candidate with a higher priority (${DEFAULT-VALUE}).")
     int priority;
 
+    /** Call it before {@link #join}. */
+    SupervisedCommand supervise(List<String> command, Duration grace) {
+        // The end of this process does not prove the end of its command to a successor on this host.
+        System.setProperty("mandate.markProcess", "false");
+        store.tellIfLoginIsNotPassedOn();
+        return new SupervisedCommand(command, ttl, grace, earlyTakeOver);
+    }
+
     /** Joins an election or a lock. A setting out of its bounds is a usage error. */
     <E> E join(OpenStore open, String election, Function<ElectionBuilder, E> kind) {
         try {
-            ElectionBuilder builder =
-                    Election.on(open.store()).name(election).ttl(ttl).priority(priority);
+            ElectionBuilder builder = Election.on(open.store())
+                    .name(election)
+                    .ttl(ttl)
+                    .earlyTakeOver(earlyTakeOver)
+                    .priority(priority);
             return kind.apply(candidate == null ? builder : builder.candidate(candidate));
         } catch (IllegalArgumentException refused) {
             throw new SettingException(String.valueOf(refused.getMessage()));

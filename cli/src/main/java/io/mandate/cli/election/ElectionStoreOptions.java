@@ -9,6 +9,9 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -41,6 +44,20 @@ final class ElectionStoreOptions {
             System.err.println("mandate: --user and --password do not reach the command; if it must log in, set"
                     + " MANDATE_USER and MANDATE_PASSWORD, or put user and password-file into the address");
         }
+    }
+
+    /** With {@link #variables}, the options by which another process of this command opens the same store. */
+    List<String> arguments() {
+        String ofTimeout = "--timeout=" + timeout.duration.toMillis() + "ms";
+        return group == null ? List.of(ofTimeout) : List.of(ofTimeout, "--group=" + group);
+    }
+
+    /** They may hold a password. */
+    Map<String, String> variables(OpenStore open) {
+        Map<String, String> variables = new HashMap<>(endpoints.login());
+        variables.put("MANDATE_STORE", open.addresses());
+        variables.put("MANDATE_DISCOVERY_SRV", "");
+        return variables;
     }
 
     private OpenStore openOther(String address, String election) {

@@ -49,7 +49,7 @@ public final class LockCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             description = "How long to wait for the lock; 0s: do not wait (default: for ever). On a store without "
-                    + "leases, finding out that a holder is dead takes its TTL more, or five for a dead waiter.")
+                    + "leases, finding out that a holder is dead takes its TTL more, or up to five for a dead waiter.")
     private @Nullable Duration patience;
 
     @Option(
@@ -69,9 +69,7 @@ public final class LockCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (command != null) {
-            candidate.store.tellIfLoginIsNotPassedOn();
-        }
+        SupervisedCommand supervised = command == null ? null : candidate.supervise(command, grace);
         try (OpenStore open = candidate.store.open(name);
                 DistributedLock lock = candidate.join(open, name, ElectionBuilder::lock)) {
             Optional<LockHandle> acquired;
@@ -86,7 +84,7 @@ public final class LockCommand implements Callable<Integer> {
                 return ExitCode.NO;
             }
             try (LockHandle held = acquired.get()) {
-                return command == null ? hold(held.term()) : run(held, open, command);
+                return supervised == null ? hold(held.term()) : run(held, open, supervised);
             }
         }
     }
@@ -120,9 +118,12 @@ public final class LockCommand implements Callable<Integer> {
         return ExitCode.LOST;
     }
 
-    private int run(LockHandle held, OpenStore open, List<String> words) throws InterruptedException {
-        SupervisedCommand.Result result = new SupervisedCommand(words, candidate.ttl, grace)
-                .run(held.term(), held::unlock, Leading.environment(held.term(), open));
+    private int run(LockHandle held, OpenStore open, SupervisedCommand supervised) throws InterruptedException {
+        SupervisedCommand.Result result = supervised.run(
+                held.term(),
+                held::unlock,
+                Leading.environment(held.term(), open),
+                Optional.of(ReleaseCommand.of(held.term(), open, candidate.store)));
         return result.end() == SupervisedCommand.End.TERM_OVER ? ExitCode.LOST : result.exitCode();
     }
 }

@@ -100,8 +100,7 @@ public final class RunCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Restart when = restart();
-        SupervisedCommand supervised = new SupervisedCommand(command, candidate.ttl, grace);
-        candidate.store.tellIfLoginIsNotPassedOn();
+        SupervisedCommand supervised = candidate.supervise(command, grace);
         try (OpenStore open = candidate.store.open(name);
                 Election election = candidate.join(
                         open,
@@ -115,7 +114,10 @@ public final class RunCommand implements Callable<Integer> {
                 SupervisedCommand.Result result;
                 try (Leadership leadership = led.get()) {
                     result = supervised.run(
-                            leadership.term(), leadership::release, Leading.environment(leadership.term(), open));
+                            leadership.term(),
+                            leadership::release,
+                            Leading.environment(leadership.term(), open),
+                            Optional.of(ReleaseCommand.of(leadership.term(), open, candidate.store)));
                 }
                 switch (result.end()) {
                     case EXITED -> {

@@ -5,6 +5,7 @@ import io.mandate.election.TermEnd;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -44,9 +45,16 @@ public final class SupervisedCommand {
     private final List<String> command;
     private final Duration ttl;
     private final Duration grace;
+    private final Duration earlyTakeOver;
 
-    /** @param grace how long the command may take to end after SIGTERM while the term lasts */
-    public SupervisedCommand(List<String> command, Duration ttl, Duration grace) {
+    /**
+     * Starts nothing yet.
+     *
+     * @param grace how long the command may take to end after SIGTERM while the term lasts
+     * @param earlyTakeOver how long the term outlives this process; zero if it lasts for its TTL
+     */
+    public SupervisedCommand(List<String> command, Duration ttl, Duration grace, Duration earlyTakeOver) {
+        this.earlyTakeOver = earlyTakeOver;
         this.command = command;
         this.ttl = ttl;
         this.grace = grace;
@@ -57,11 +65,15 @@ public final class SupervisedCommand {
      *
      * @param release called with the reason when the command was stopped because its term was about to end
      */
-    public Result run(Term term, Consumer<TermEnd> release, Map<String, String> environment)
+    public Result run(
+            Term term, Consumer<TermEnd> release, Map<String, String> environment, Optional<Releaser> releaser)
             throws InterruptedException {
         long stopNanos = ttl.toNanos() / 3;
-        Duration killedPatience = Duration.ofNanos(Math.min(grace.toNanos(), stopNanos - reserveNanos()));
-        try (CommandProcesses processes = CommandProcesses.start(command, environment, killedPatience)) {
+        long leftNanos = Math.min(grace.toNanos(), stopNanos - reserveNanos());
+        // The watchdog needs the rest to find the processes.
+        Duration killedPatience =
+                Duration.ofNanos(earlyTakeOver.isZero() ? leftNanos : Math.min(leftNanos, earlyTakeOver.toNanos() / 3));
+        try (CommandProcesses processes = CommandProcesses.start(command, environment, killedPatience, releaser)) {
             End end = await(processes.command(), term, stopNanos);
             if (end == End.TERM_OVER) {
                 LOG.warn(

@@ -23,13 +23,16 @@ final class Watchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
 
     private final Process process;
+    private final Optional<Process> releaser;
     private final OutputStream orders;
     private volatile boolean mayExit;
 
-    private Watchdog(Process process) {
-        this.process = process;
+    private Watchdog(List<Process> pipeline) {
+        this.process = pipeline.get(0);
+        this.releaser = pipeline.stream().skip(1).findFirst();
         this.orders = process.getOutputStream();
         process.onExit().thenRun(this::exited);
+        releaser.ifPresent(started -> started.onExit().thenAccept(this::releaserExited));
     }
 
     /**
@@ -41,30 +44,48 @@ final class Watchdog implements AutoCloseable {
      * @param isTied whether the kernel asks the command to end
      */
     static Optional<Watchdog> start(
-            LinuxTools tools, String run, Duration patience, boolean isSession, boolean isTied) {
+            LinuxTools tools,
+            String run,
+            Duration patience,
+            boolean isSession,
+            boolean isTied,
+            Optional<Releaser> releaser) {
         if (tools.shell().isEmpty()) {
             return Optional.empty();
         }
-        List<String> words = new ArrayList<>();
-        tools.setsid().ifPresent(path -> words.addAll(List.of(path.toString(), "--")));
-        words.addAll(List.of(
-                tools.shell().get().toString(),
-                "-c",
-                script(),
-                "mandate-watchdog",
-                run,
-                Long.toString(hundredths(patience)),
-                isSession ? "session" : "group",
-                isTied ? "tied" : "free"));
+        List<ProcessBuilder> pipeline = new ArrayList<>();
+        pipeline.add(shell(
+                        tools,
+                        script(),
+                        "mandate-watchdog",
+                        List.of(
+                                run,
+                                Long.toString(hundredths(patience)),
+                                isSession ? "session" : "group",
+                                isTied ? "tied" : "free"))
+                .redirectError(ProcessBuilder.Redirect.INHERIT));
+        releaser.ifPresent(wanted -> {
+            // systemd sends SIGTERM to what is left of a service whose main process has died.
+            ProcessBuilder builder =
+                    shell(tools, "trap '' HUP INT TERM; exec \"$@\"", "mandate-releaser", wanted.command());
+            builder.environment().putAll(wanted.environment());
+            pipeline.add(builder.redirectError(ProcessBuilder.Redirect.DISCARD));
+        });
+        pipeline.get(pipeline.size() - 1).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         try {
-            return Optional.of(new Watchdog(new ProcessBuilder(words)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start()));
+            return Optional.of(new Watchdog(ProcessBuilder.startPipeline(pipeline)));
         } catch (IOException unusable) {
             LOG.warn("watchdog-not-started cause=\"{}\"", LogText.escaped(unusable.getMessage()));
             return Optional.empty();
         }
+    }
+
+    private static ProcessBuilder shell(LinuxTools tools, String script, String name, List<String> arguments) {
+        List<String> words = new ArrayList<>();
+        tools.setsid().ifPresent(path -> words.addAll(List.of(path.toString(), "--")));
+        words.addAll(List.of(tools.shell().orElseThrow().toString(), "-c", script, name));
+        words.addAll(arguments);
+        return new ProcessBuilder(words);
     }
 
     /** Without its comments, because lists of processes show the script. */
@@ -116,10 +137,19 @@ final class Watchdog implements AutoCloseable {
         }
     }
 
+    private void releaserExited(Process exited) {
+        if (!mayExit) {
+            LOG.warn(
+                    "releaser-ended exit-code={} means=\"if this process is killed its successor waits for the TTL\"",
+                    exited.exitValue());
+        }
+    }
+
     /** Makes the shell end the command, if {@link #ended} was not called. */
     @Override
     public void close() {
         mayExit = true;
+        releaser.ifPresent(Process::destroyForcibly);
         try {
             orders.close();
         } catch (IOException closed) {

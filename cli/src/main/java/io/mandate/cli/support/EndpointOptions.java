@@ -97,6 +97,11 @@ public final class EndpointOptions {
         return security.isLoginGiven();
     }
 
+    /** After {@link #access}: the variables by which another process of this command logs in as this one does. */
+    public Map<String, String> login() {
+        return security.login();
+    }
+
     Access access(Map<String, String> variables) {
         Named named = named(variables);
         EtcdOptions ofAddress = parse(named.source(), List.of(named.address()));

@@ -63,6 +63,8 @@ public final class SecurityOptions {
     @Option(names = "--insecure-skip-tls-verify", description = "Use TLS, and accept every certificate of the store.")
     private @Nullable Boolean unverified;
 
+    private Map<String, String> login = Map.of();
+
     static String variable(String option) {
         return "MANDATE_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
     }
@@ -143,15 +145,26 @@ public final class SecurityOptions {
             return security;
         }
         if (!secret.isEmpty()) {
-            return security.withCredentials(name, secret);
+            return logIn(security, name, secret);
         }
         String[] parts = name.split(":", 2);
-        return security.withCredentials(
+        return logIn(
+                security,
                 parts[0],
                 parts.length == 2
                         ? parts[1]
                         : Terminal.askPassword("Password of " + name)
                                 .orElseThrow(() -> new SettingException("--user " + name
                                         + " has no password, and no terminal to ask at: set MANDATE_PASSWORD")));
+    }
+
+    private EtcdSecurity logIn(EtcdSecurity security, String name, String secret) {
+        login = Map.of(variable("user"), name, variable("password"), secret);
+        return security.withCredentials(name, secret);
+    }
+
+    /** The user and the password that {@link #addTo} has found or asked for, as variables. */
+    Map<String, String> login() {
+        return login;
     }
 }

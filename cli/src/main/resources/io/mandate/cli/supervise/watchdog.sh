@@ -5,6 +5,7 @@
 #   ended          no process of the run is left
 # Arguments: the run's id; how long its processes may take to end, in hundredths of a second; "session" if the command
 # has a session of its own; "tied" if the kernel asks the command to end when the supervisor has died.
+# It prints "gone" when the supervisor has died and no process of the run is left.
 trap '' HUP INT QUIT TERM PIPE
 run=$1 patience=$2 session=$3 tied=$4
 
@@ -87,3 +88,4 @@ while find_processes; [ "$processes" != ' ' ] || [ "$now" -lt "$starts_until" ];
     if [ "$left" -le 0 ] || [ "$left" -gt 5 ]; then left=5; fi
     sleep "0.0$left" 2> /dev/null || sleep 1
 done
+echo gone 2> /dev/null || true

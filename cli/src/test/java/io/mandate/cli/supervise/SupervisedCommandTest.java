@@ -72,8 +72,9 @@ class SupervisedCommandTest {
                 try (Leadership leadership = election.lead().get(30, TimeUnit.SECONDS)) {
                     silent.set(true);
                     SupervisedCommand command =
-                            new SupervisedCommand(List.of("sleep", "1000"), ttl, Duration.ofSeconds(10));
-                    SupervisedCommand.Result result = command.run(leadership.term(), leadership::release, Map.of());
+                            new SupervisedCommand(List.of("sleep", "1000"), ttl, Duration.ofSeconds(10), Duration.ZERO);
+                    SupervisedCommand.Result result =
+                            command.run(leadership.term(), leadership::release, Map.of(), Optional.empty());
                     assertThat(result.end()).isEqualTo(SupervisedCommand.End.TERM_OVER);
                     silent.set(false);
                 }

@@ -32,7 +32,8 @@ final class CommandLines {
     private static final long EXIT_SECONDS_MAX = 120;
 
     /** Hidden commands that only another command of the same build starts. */
-    private static final List<String> PRIVATE = List.of("demo-candidate", "demo-member", "rehearse");
+    private static final List<String> PRIVATE =
+            List.of("demo-candidate", "demo-member", "rehearse", "release-when-gone");
 
     private final Offers offers = new Offers();
 
