@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,8 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
 class CommandProcessesTest {
-    /** Long enough to check while a dead leader's key still exists. */
-    private static final String TTL = "20s";
+    /** Outlasts each test, so no key ends with its lease. */
+    private static final String TTL = "10m";
 
     /** Records its id and the signal, and ends. */
     private static final String POLITE = """
@@ -207,12 +208,41 @@ class CommandProcessesTest {
                 // A busy machine needs a part of this time to find all processes.
                 "3s");
         List<Long> processes = List.of(pid("k1"), pid("k2"), pid("k3"));
+
         supervisor.destroyForcibly();
-        eventually("all have ended", () -> processes.stream().noneMatch(CommandProcessesTest::isRunning));
-        assertThat(isHeld("killed")).as("the dead leader's key is there").isTrue();
+
+        eventually("the election is released", () -> !isHeld("killed"));
+        assertThat(processes).noneMatch(CommandProcessesTest::isRunning);
         assertThat(exists("k1.asked")).isTrue();
         assertThat(exists("k2.asked")).isTrue();
         assertThat(exists("k3.asked")).isTrue();
+    }
+
+    @Test
+    @Tag("servers")
+    void nothingReleasesTheElectionOfACommandThatMayStillRun() throws Exception {
+        Process supervisor = supervisor("unwatched", "sh stubborn.sh u1", "--ttl", TTL);
+        long command = pid("u1");
+        ProcessHandle releaser = eventually(
+                        "the releaser runs",
+                        () -> supervisor
+                                .children()
+                                .filter(child ->
+                                        child.info().command().orElse("").endsWith("/java"))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+
+        supervisor
+                .children()
+                .filter(child -> child.info().commandLine().orElse("").contains("find_processes"))
+                .forEach(ProcessHandle::destroyForcibly);
+        supervisor.destroyForcibly().waitFor();
+        eventually("the releaser has ended", () -> !isRunning(releaser.pid()));
+
+        Process restarted = start(ownJvm(List.of("lock", "--store", url, "--wait", "0s", "unwatched")), Map.of());
+        assertThat(restarted.waitFor()).isEqualTo(1);
+        assertThat(isRunning(command)).isTrue();
     }
 
     /** A directory with only these programs, as in a small container. */
@@ -238,9 +268,11 @@ class CommandProcessesTest {
                 ownJvm(withScript(words("bare", "--ttl", TTL), "sh polite.sh b1 & (sh polite.sh b2 &); wait")),
                 Map.of("PATH", bin.toString()));
         List<Long> processes = List.of(pid("b1"), pid("b2"));
+
         supervisor.destroyForcibly();
-        eventually("all have ended", () -> processes.stream().noneMatch(CommandProcessesTest::isRunning));
-        assertThat(isHeld("bare")).as("the dead leader's key is there").isTrue();
+
+        eventually("the election is released", () -> !isHeld("bare"));
+        assertThat(processes).noneMatch(CommandProcessesTest::isRunning);
         assertThat(exists("b1.asked")).isTrue();
         assertThat(exists("b2.asked")).isTrue();
     }
@@ -266,7 +298,8 @@ class CommandProcessesTest {
                 "--ttl",
                 TTL,
                 "--grace",
-                "500ms"));
+                // A busy machine needs a part of this time to find all processes.
+                "3s"));
         long background = pid("l1");
         long daemon = pid("l2");
         try (Election next = Election.on(store).name("left").candidate("next").join()) {
@@ -302,8 +335,10 @@ class CommandProcessesTest {
                 "no process of this one is a watchdog",
                 () -> ProcessHandle.current()
                         .children()
-                        .noneMatch(
-                                child -> child.info().commandLine().orElse("").contains("mandate-watchdog")));
+                        .noneMatch(child -> child.info()
+                                .commandLine()
+                                .orElse("")
+                                .matches("(?s).*(mandate-watchdog|release-when-gone).*")));
     }
 
     @Test

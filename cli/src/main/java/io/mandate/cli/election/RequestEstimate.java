@@ -5,13 +5,15 @@ import java.time.Duration;
 
 /**
  * How many requests an election sends while nothing happens. {@code EmulatedLeasesCostTest} counts them for stores
- * without leases: 3.6 a second with 3 candidates and a TTL of 2 s, 8.7 with 10.
+ * without leases: 3.9 a second with 3 candidates and a TTL of 2 s, 9 with 10.
  */
 final class RequestEstimate {
     private static final double RENEWALS_PER_TTL = 3;
 
     /** Of a holder that waits, whose lease then lasts longer. */
     private static final double RENEWALS_PER_TTL_OF_A_WAITING_HOLDER = 0.25;
+
+    private static final double RENEWALS_PER_TTL_OF_THE_NEXT = 1;
 
     private static final double POLL_SECONDS_MAX = 5;
     private static final double LOOK_SECONDS_MIN = 2;
@@ -26,7 +28,9 @@ final class RequestEstimate {
             return candidates * RENEWALS_PER_TTL / ttlSeconds + looks;
         }
         int waiting = candidates - 1;
-        double renewals = (RENEWALS_PER_TTL + waiting * RENEWALS_PER_TTL_OF_A_WAITING_HOLDER) / ttlSeconds;
+        double ofWaiting =
+                waiting == 0 ? 0 : RENEWALS_PER_TTL_OF_THE_NEXT + (waiting - 1) * RENEWALS_PER_TTL_OF_A_WAITING_HOLDER;
+        double renewals = (RENEWALS_PER_TTL + ofWaiting) / ttlSeconds;
         // The first that waits observes the leader, and each of the others one that waits, half as often.
         double polls = waiting == 0
                 ? 0

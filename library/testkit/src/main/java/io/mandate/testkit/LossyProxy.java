@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -57,6 +58,11 @@ public final class LossyProxy implements AutoCloseable {
      */
     public void silenceConnections() {
         silent.addAll(open);
+    }
+
+    /** Closes the connections that are open, on both sides. New connections work. */
+    public void breakConnections() {
+        List.copyOf(open).forEach(this::end);
     }
 
     private static void start(String name, Runnable task) {

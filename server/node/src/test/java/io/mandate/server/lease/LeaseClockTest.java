@@ -215,4 +215,41 @@ class LeaseClockTest {
             }
         }
     }
+
+    @Test
+    void aClosedConnectionLeavesItsLeaseTheGraceAndARenewalTheTtl() {
+        Lease lease = new Lease(1, 10_000, 10);
+        clock.renew(lease, 1, 0);
+        clock.disconnect(lease, 1, 150, 100 * MILLI);
+        assertThat(clock.nextDueNanos()).isEqualTo(250 * MILLI);
+        assertThat(clock.takeIdle(110 * MILLI, 0, 10)).as("for the next leader").isEmpty();
+
+        clock.renew(lease, 2, 200 * MILLI);
+        assertThat(clock.nextDueNanos()).isEqualTo(10_200 * MILLI);
+    }
+
+    @Test
+    void theEndOfAConnectionThatTheHolderHasLeftChangesNothing() {
+        Lease lease = new Lease(1, 10_000, 10);
+        clock.renew(lease, 2, 0);
+        clock.renew(lease, 1, 0);
+        clock.disconnect(lease, 1, 150, 0);
+        clock.renew(lease, 0, 0);
+        clock.disconnect(lease, 2, 150, 0);
+
+        assertThat(clock.nextDueNanos()).isEqualTo(10_000 * MILLI);
+    }
+
+    @Test
+    void aBindingOutlivesNeitherItsLeaseNorItsLeader() {
+        clock.renew(new Lease(1, 10_000, 10), 1, 0);
+        Lease later = new Lease(1, 10_000, 11);
+        clock.disconnect(later, 1, 150, 0);
+        assertThat(clock.nextDueNanos()).isEqualTo(10_000 * MILLI);
+
+        clock.renew(later, 1, 0);
+        clock.clear();
+        clock.disconnect(later, 1, 150, 0);
+        assertThat(clock.nextDueNanos()).isEqualTo(10_000 * MILLI);
+    }
 }

@@ -14,10 +14,14 @@ import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What elections cost on a store without leases that answers after 5 ms: requests for each second in which nothing
@@ -70,25 +74,29 @@ class EmulatedLeasesCostTest {
         return (double) idle.requests() / MEASURED.toSeconds();
     }
 
-    @Test
-    void oneElectionWithThreeCandidates() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 10})
+    void oneElectionWithThreeCandidates(int ttlSeconds) {
         start(3);
         for (int i = 0; i < 3; i++) {
-            campaign(i, "billing", Duration.ofSeconds(2));
+            campaign(i, "billing", Duration.ofSeconds(ttlSeconds));
         }
 
-        assertThat(idleRequestsPerSecond("1 election, 3 candidates")).isLessThanOrEqualTo(4);
+        assertThat(idleRequestsPerSecond("1 election, 3 candidates, TTL " + ttlSeconds + " s"))
+                .isLessThanOrEqualTo(4);
         assertThat(leads).filteredOn(CompletableFuture::isDone).hasSize(1);
     }
 
-    @Test
-    void oneElectionWithTenCandidates() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 10})
+    void oneElectionWithTenCandidates(int ttlSeconds) {
         start(10);
         for (int i = 0; i < 10; i++) {
-            campaign(i, "billing", Duration.ofSeconds(2));
+            campaign(i, "billing", Duration.ofSeconds(ttlSeconds));
         }
 
-        assertThat(idleRequestsPerSecond("1 election, 10 candidates")).isLessThanOrEqualTo(12);
+        assertThat(idleRequestsPerSecond("1 election, 10 candidates, TTL " + ttlSeconds + " s"))
+                .isLessThanOrEqualTo(12);
         assertThat(leads).filteredOn(CompletableFuture::isDone).hasSize(1);
     }
 
@@ -143,5 +151,32 @@ class EmulatedLeasesCostTest {
         // Refused writes are paid like others. Most collide at the start, when all members join at once.
         Traffic all = records.traffic();
         assertThat(all.refused()).as("refused writes in %s", all).isLessThanOrEqualTo(all.writes() / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 10})
+    void aLeaderAndTheNextThatDieTogetherAreReplacedAfterAboutTwoTtls(int ttlSeconds) {
+        Duration ttl = Duration.ofSeconds(ttlSeconds);
+        SplittableRandom random = new SplittableRandom(ttlSeconds);
+        int rounds = 30;
+        start(2 * rounds + 1);
+        campaign(0, "billing", ttl);
+        DoubleSummaryStatistics ttls = new DoubleSummaryStatistics();
+        for (int leader = 0; leader < 2 * rounds; leader += 2) {
+            for (int next = leader + 1; next <= leader + 2; next++) {
+                time.runFor(ttl.plusNanos(random.nextLong(ttl.toNanos())));
+                campaign(next, "billing", ttl);
+            }
+            time.runFor(ttl.multipliedBy(10).plusNanos(random.nextLong(4 * ttl.toNanos())));
+            processes.get(leader).kill();
+            processes.get(leader + 1).kill();
+            long killedNanos = time.nanos();
+            assertThat(time.runUntil(leads.get(leader + 2)::isDone, ttl.multipliedBy(10)))
+                    .isTrue();
+            ttls.accept((double) (time.nanos() - killedNanos) / ttl.toNanos());
+        }
+
+        System.out.println("TTLs without a leader: " + ttls);
+        assertThat(ttls.getMax()).isLessThan(2.2);
     }
 }

@@ -248,4 +248,30 @@ class SessionTest {
                 .hasMessageContaining("0.5");
         assertThatThrownBy(() -> new SessionOptions(1_000, Double.NaN)).hasMessageContaining("NaN");
     }
+
+    @Test
+    void withAGraceFailedRenewalsAreRepeatedQuicklyButNotForEver() {
+        Session early = new Session(new SessionOptions(TTL_MILLIS, DRIFT, 100), new SplittableRandom(1));
+        early.on(new SessionEvent.Open(), after(0));
+        early.on(new SessionEvent.Granted(1, 77, TTL_MILLIS), after(0));
+        early.on(new SessionEvent.RenewNow(), after(0));
+        for (long tries = 0; tries < 20; tries++) {
+            early.on(new SessionEvent.Failed(2 + tries), after(10 * tries));
+            assertThat(early.on(new SessionEvent.Tick(), after(10 * tries + 10)))
+                    .contains(new SessionEffect.Renew(3 + tries, 77));
+        }
+        early.on(new SessionEvent.Failed(22), after(200));
+
+        assertThat(early.on(new SessionEvent.Tick(), after(380))).noneMatch(SessionEffect.Renew.class::isInstance);
+    }
+
+    @Test
+    void aGraceIsWithinItsBounds() {
+        SessionOptions options = SessionOptions.ofTtl(TTL_MILLIS);
+        for (long millis : new long[] {-1, 49, TTL_MILLIS, Long.MAX_VALUE}) {
+            assertThatThrownBy(() -> options.withGrace(Duration.ofMillis(millis)))
+                    .hasMessageContainingAll("50 ms", "TTL of 3000 ms");
+        }
+        assertThat(options.withGrace(Duration.ZERO)).isEqualTo(options);
+    }
 }

@@ -19,4 +19,12 @@ class LeaseRecordTest {
         assertThat(dated.content()).isEqualTo(WITHOUT_DATE + "1767225600000 ");
         assertThat(LeaseRecord.of(dated.content())).isEqualTo(dated);
     }
+
+    @Test
+    void theConnectionFollowsTheDate() {
+        LeaseRecord bound =
+                new LeaseRecord(16_391, 15_000, 75_000, 42, true, 7, new LeaseRecord.Connection("1@2/3", 150));
+        assertThat(bound.content()).isEqualTo(WITHOUT_DATE + "7 5 1@2/3 150 ");
+        assertThat(LeaseRecord.of(bound.content())).isEqualTo(bound);
+    }
 }

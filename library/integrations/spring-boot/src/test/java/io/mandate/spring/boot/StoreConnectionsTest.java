@@ -1,5 +1,6 @@
 package io.mandate.spring.boot;
 
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -148,5 +149,18 @@ class StoreConnectionsTest {
         atUrl.withPropertyValues("spring.datasource.url=" + url).run(StoreConnectionsTest::renewALease);
         atUrl.withPropertyValues("spring.datasource.url=jdbc:h2:mem:other")
                 .run(context -> assertThatThrownBy(() -> renewALease(context)).hasMessageContaining("Wrong user"));
+    }
+
+    @Test
+    void aStoreWithoutEarlyTakeOverSaysSoAndElects(CapturedOutput log) {
+        try (HikariDataSource pool = hikari()) {
+            application(pool)
+                    .withBean(Instances.Journal.class)
+                    .withPropertyValues("mandate.elections.shop.early-take-over=150ms")
+                    .run(context -> {
+                        Instances.Journal.await(context, "gained shop");
+                        eventually("it has warned", () -> log.getAll().contains("early-take-over-unsupported"));
+                    });
+        }
     }
 }

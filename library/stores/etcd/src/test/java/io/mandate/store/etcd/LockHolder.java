@@ -19,7 +19,7 @@ final class LockHolder {
         try (EtcdStore store = EtcdStore.connect(arguments[0]);
                 DistributedLock lock = Election.on(store)
                         .name(arguments[1])
-                        .ttl(Duration.ofSeconds(2))
+                        .ttl(Duration.ofHours(1))
                         .lock();
                 LockHandle held = lock.acquire()) {
             System.out.println("holder: " + held.term().token());

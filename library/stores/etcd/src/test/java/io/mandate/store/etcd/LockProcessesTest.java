@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Two JVMs and one lock. */
 @Tag("servers")
@@ -42,6 +44,26 @@ class LockProcessesTest {
                 }
             } finally {
                 process.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    /** The TTL of the holders is an hour. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aRestartedProcessDoesNotWaitForItsDeadPredecessor() throws Exception {
+        try (EmbeddedNode node = new EmbeddedNode()) {
+            long token = 0;
+            for (int start = 0; start < 2; start++) {
+                Process process = holder(node, "door");
+                CompletableFuture.delayedExecutor(100, TimeUnit.SECONDS).execute(process::destroyForcibly);
+                try {
+                    long next = Long.parseLong(said(process.inputReader(StandardCharsets.UTF_8)));
+                    assertThat(next).isGreaterThan(token);
+                    token = next;
+                } finally {
+                    process.destroyForcibly().waitFor();
+                }
             }
         }
     }

@@ -157,4 +157,36 @@ class PostgresConnectionsTest {
             }
         }
     }
+
+    @Test
+    void aStoreListensBesideThePoolIfItCan() throws Exception {
+        try (HikariDataSource pool = Server.pool(createUser("listening", ""));
+                LeaseStore store = JdbcStore.listeningIfPossible(pool, OPTIONS)) {
+            store.watch("e/", () -> {});
+
+            eventually(
+                    "it listens",
+                    () -> !Server.text(
+                                    administrator,
+                                    "SELECT pid FROM pg_stat_activity"
+                                            + " WHERE usename = 'listening' AND query LIKE 'LISTEN%'")
+                            .isEmpty());
+        }
+    }
+
+    @Test
+    void unaskedItDoesNotListenThroughPgBouncer() {
+        CompletableFuture<Connection> taken = new CompletableFuture<>();
+        Notifications notifications = Notifications.ifDirect(
+                Connections.of(Fake.source(() -> {
+                    taken.complete(DriverManager.getConnection(Server.PGBOUNCER.url()));
+                    return taken.join();
+                })),
+                new RecordWatches());
+
+        eventually(
+                "it has decided",
+                () -> notifications.hears() || (taken.isDone() && taken.join().isClosed()));
+        assertThat(notifications.hears()).isFalse();
+    }
 }
