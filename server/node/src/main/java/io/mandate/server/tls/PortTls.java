@@ -172,9 +172,15 @@ public final class PortTls implements AutoCloseable {
         return loaded.get().expiry();
     }
 
-    /** The handler for a connection that was accepted. */
+    /**
+     * The handler for a connection that was accepted. Answers to members are not paced: their connections have no
+     * streams, so a forwarded renewal would wait for all pieces of a large answer before it.
+     */
     public SslHandler accepted(Channel channel) {
-        return loaded.get().listening().newHandler(channel.alloc(), handshakes);
+        SslContext listening = loaded.get().listening();
+        return port.equals("client")
+                ? new PacedSslHandler(channel, listening.newEngine(channel.alloc()), handshakes)
+                : listening.newHandler(channel.alloc(), handshakes);
     }
 
     /** The handler for a connection to an address, for whose host the other side's certificate must be valid. */
