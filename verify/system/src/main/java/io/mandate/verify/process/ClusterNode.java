@@ -38,6 +38,7 @@ public final class ClusterNode {
     private static final int HEALTH_TIMEOUT_MILLIS = 2_000;
     private static final Duration POLL = Duration.ofMillis(10);
 
+    private final int index;
     private final String name;
     private volatile ServerBinary binary;
     private final Path directory;
@@ -51,6 +52,7 @@ public final class ClusterNode {
     private volatile @Nullable ServerProcess process;
 
     ClusterNode(
+            int index,
             String name,
             ServerBinary binary,
             Path directory,
@@ -59,6 +61,7 @@ public final class ClusterNode {
             int peerPort,
             @Nullable ClusterCertificates certificates) {
         this.certificates = certificates;
+        this.index = index;
         this.name = name;
         this.binary = binary;
         this.directory = directory;
@@ -162,7 +165,7 @@ public final class ClusterNode {
         for (String flag : furtherFlags) {
             removeFlag(flags, flag);
         }
-        List<String> command = new ArrayList<>(binary.command());
+        List<String> command = new ArrayList<>(binary.commandOf(index, incarnations - 1));
         command.addAll(flags);
         command.addAll(List.of(furtherFlags));
         createDirectory(directory);

@@ -290,6 +290,7 @@ public final class ProcessCluster implements AutoCloseable {
         for (int i = 0; i < size; i++) {
             String name = "n" + (i + 1);
             created.add(new ClusterNode(
+                    i,
                     name,
                     binary,
                     directory.resolve(name),

@@ -11,8 +11,9 @@ import java.util.List;
  * @param kind the product
  * @param command program and first arguments, to which etcd's flags are appended
  * @param mutualTls whether clients and members need certificates, which each cluster makes for itself
+ * @param bothLayouts whether the nodes differ in their threads, as {@link #withBothLayouts} describes
  */
-public record ServerBinary(ServerKind kind, List<String> command, boolean mutualTls) {
+public record ServerBinary(ServerKind kind, List<String> command, boolean mutualTls, boolean bothLayouts) {
 
     /**
      * Names a launcher (the {@code mandate} script or that of an unpacked distribution) to run instead of this JVM's
@@ -31,18 +32,38 @@ public record ServerBinary(ServerKind kind, List<String> command, boolean mutual
 
     /** Without TLS. */
     public ServerBinary(ServerKind kind, List<String> command) {
-        this(kind, command, false);
+        this(kind, command, false, false);
     }
 
     public ServerBinary withMutualTls() {
-        return new ServerBinary(kind, command, true);
+        return new ServerBinary(kind, command, true, bothLayouts);
+    }
+
+    /**
+     * A node of Mandate serves clients on its own loop if it has two cores, and on further loops if it has more. With
+     * this, every second node of a cluster sees four cores and the others two, and a restart changes a node's number.
+     */
+    public ServerBinary withBothLayouts() {
+        return new ServerBinary(kind, command, mutualTls, true);
+    }
+
+    /** The command for a node's place in its cluster, after so many earlier starts of that node. */
+    List<String> commandOf(int index, int earlierStarts) {
+        if (!bothLayouts) {
+            return command;
+        }
+        int cores = (index + earlierStarts) % 2 == 0 ? 2 : 4;
+        // The JVM's own threads stay as few as on two cores, which may be all that the machine has.
+        String options = System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "")
+                + " -XX:ParallelGCThreads=2 -XX:CICompilerCount=2 -XX:ActiveProcessorCount=" + cores;
+        return behind(List.of("env", "JAVA_TOOL_OPTIONS=" + options)).command();
     }
 
     /** The same server, started by a program that replaces itself with it, such as {@code env}. */
     public ServerBinary behind(List<String> program) {
         List<String> whole = new ArrayList<>(program);
         whole.addAll(command);
-        return new ServerBinary(kind, whole, mutualTls);
+        return new ServerBinary(kind, whole, mutualTls, bothLayouts);
     }
 
     /** An etcd server. */

@@ -11,9 +11,9 @@ public final class TestedServer {
         return ServerBinary.etcd(ExternalTool.ETCD.path());
     }
 
-    /** Mandate's server, from the classes that were just compiled. */
+    /** Mandate's server, from the classes that were just compiled, in both layouts of its threads. */
     public static ServerBinary mandate() {
-        return ServerBinary.mandate();
+        return ServerBinary.mandate().withBothLayouts();
     }
 
     public static ServerBinary of(ServerKind kind) {

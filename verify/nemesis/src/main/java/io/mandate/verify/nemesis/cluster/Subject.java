@@ -14,7 +14,7 @@ enum Subject {
 
     ServerBinary binary() {
         return switch (this) {
-            case MANDATE -> ServerBinary.mandate();
+            case MANDATE -> ServerBinary.mandate().withBothLayouts();
             case RELEASED -> ReleasedBuild.find().server();
             case ETCD -> ServerBinary.etcd(ExternalTool.ETCD.path());
         };
