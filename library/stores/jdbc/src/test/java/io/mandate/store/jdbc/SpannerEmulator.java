@@ -9,16 +9,20 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 
 /** Spanner's emulator, which ends with this JVM. */
@@ -27,6 +31,8 @@ final class SpannerEmulator {
     private static final Deque<Integer> IDLE_CLIENTS = new ConcurrentLinkedDeque<>();
 
     private static final AtomicInteger CLIENTS = new AtomicInteger(400);
+
+    private static final Lock WRITING = new ReentrantLock(true);
 
     private static int databases;
     private static int port;
@@ -44,9 +50,7 @@ final class SpannerEmulator {
             return Fake.connection((self, method, arguments) -> {
                 boolean closes = method.getName().equals("close") && !real.isClosed();
                 try {
-                    return method.invoke(real, arguments);
-                } catch (InvocationTargetException thrown) {
-                    throw thrown.getCause();
+                    return call(real, method, arguments);
                 } finally {
                     if (closes) {
                         IDLE_CLIENTS.push(client);
@@ -54,6 +58,46 @@ final class SpannerEmulator {
                 }
             });
         });
+    }
+
+    /**
+     * As {@link #source}, but prepared writes wait for each other. The emulator aborts one of any two, even of
+     * different rows, and the driver's growing pauses let the loser starve for seconds.
+     */
+    static DataSource takingTurns(String url) {
+        DataSource source = source(url);
+        return Fake.source(() -> {
+            Connection real = source.getConnection();
+            return Fake.connection((self, method, arguments) -> {
+                Object result = call(real, method, arguments);
+                return result instanceof PreparedStatement statement
+                                && !arguments[0].toString().startsWith("SELECT")
+                        ? inTurn(statement)
+                        : result;
+            });
+        });
+    }
+
+    private static PreparedStatement inTurn(PreparedStatement write) {
+        return Fake.of(PreparedStatement.class, (self, method, arguments) -> {
+            if (!method.getName().startsWith("execute")) {
+                return call(write, method, arguments);
+            }
+            WRITING.lock();
+            try {
+                return call(write, method, arguments);
+            } finally {
+                WRITING.unlock();
+            }
+        });
+    }
+
+    private static Object call(Object real, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(real, arguments);
+        } catch (InvocationTargetException thrown) {
+            throw thrown.getCause();
+        }
     }
 
     /** Returns its URL. In plain text, the driver uses no credentials, and looks for none. */
