@@ -14,12 +14,25 @@ record Deadline(long atNanos) {
         return new Deadline(System.nanoTime() + timeout.toNanos());
     }
 
+    /** This deadline, or the end of the timeout if that comes first. */
+    Deadline atMost(Duration timeout) {
+        return remainingNanos() <= timeout.toNanos() ? this : after(timeout);
+    }
+
     long remainingNanos() {
         return Math.max(0, atNanos - System.nanoTime());
     }
 
     boolean hasPassed() {
         return remainingNanos() == 0;
+    }
+
+    void sleep() {
+        try {
+            TimeUnit.NANOSECONDS.sleep(remainingNanos());
+        } catch (InterruptedException interrupted) {
+            throw new InterruptException(interrupted);
+        }
     }
 
     <T> T await(Future<T> answer) {

@@ -3,17 +3,26 @@ package io.mandate.guard.kafka;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads a resource's state from the beginning of the fence topic. Confined to its thread. */
 final class FenceReader implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
+
+    /** How often a reader that is held up asks why. Most reads end sooner. */
+    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+
+    /** The question goes to all brokers, and one that is away must not hold up the read for long. */
+    private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(2);
 
     private final Admin admin;
     private final Consumer<byte[], byte[]> consumer;
@@ -32,7 +41,7 @@ final class FenceReader implements AutoCloseable {
     static FenceReader open(Clients clients, FenceTopic topic, String resource, Deadline deadline) {
         Admin admin = clients.admin();
         try {
-            topic.verify(admin, deadline);
+            topic.verifyOnceKnown(admin, deadline);
             return new FenceReader(admin, clients.consumer(), topic, resource);
         } catch (RuntimeException | Error failed) {
             Clients.release(() -> admin.close(Duration.ZERO));
@@ -59,10 +68,25 @@ final class FenceReader implements AutoCloseable {
     }
 
     private ResourceState readTo(long end, Deadline deadline) {
+        Deadline nextLook = Deadline.after(LOOK_INTERVAL);
+        Optional<OpenTransaction> open = Optional.empty();
         while (end > 0 && !hasCaughtUp(end, deadline)) {
             if (deadline.hasPassed()) {
-                throw new TimeoutException("topic " + partition.topic() + " was not read up to offset " + end
-                        + ", perhaps because a transaction hangs in it: see kafka-transactions.sh find-hanging");
+                throw open.isPresent()
+                        ? open.get().stillOpen()
+                        : new TimeoutException("topic " + partition.topic() + " was not read up to offset " + end);
+            }
+            if (nextLook.hasPassed()) {
+                Deadline look = deadline.atMost(LOOK_TIMEOUT);
+                try {
+                    open = OpenTransaction.firstIn(partition, admin, look).filter(first -> first.startOffset() < end);
+                    open.ifPresent(first -> first.requireNotHanging(admin, look));
+                } catch (InterruptException interrupted) {
+                    throw interrupted;
+                } catch (KafkaException unanswered) {
+                    // Looking only explains a wait, and must not fail a read that can still succeed.
+                }
+                nextLook = Deadline.after(LOOK_INTERVAL);
             }
             consumer.poll(POLL).forEach(record -> state.apply(record.key(), record.value()));
         }

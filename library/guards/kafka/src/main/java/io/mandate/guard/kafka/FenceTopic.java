@@ -1,6 +1,7 @@
 package io.mandate.guard.kafka;
 
 import io.mandate.election.guard.GuardException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,11 @@ record FenceTopic(String name) {
 
     /** Under earlier versions, a delayed commit can end the producer's next transaction halfway (KIP-890). */
     private static final int TRANSACTION_VERSION_MIN = 2;
+
+    /** A broker learns of a new topic a moment after it was created. After so long, the topic counts as missing. */
+    private static final Duration PROPAGATION = Duration.ofSeconds(3);
+
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     /**
      * What the cluster says.
@@ -73,6 +79,30 @@ record FenceTopic(String name) {
             deadline.await(admin.createTopics(List.of(topic)).all());
         } catch (TopicExistsException expected) {
             // Another candidate was faster.
+        }
+    }
+
+    /**
+     * As {@link #verify}, but waits a little for a topic that may be new.
+     *
+     * @throws UnreadableTopicException if it is missing
+     */
+    void verifyOnceKnown(Admin admin, Deadline deadline) {
+        // Half of the time is left for the last answer, so that the error is not a mere timeout.
+        Deadline known =
+                Deadline.after(Duration.ofNanos(deadline.remainingNanos() / 2)).atMost(PROPAGATION);
+        while (true) {
+            try {
+                verify(admin, deadline);
+                return;
+            } catch (UnknownTopicOrPartitionException missing) {
+                if (known.hasPassed()) {
+                    throw new UnreadableTopicException(
+                            "the fence topic " + name + " does not exist",
+                            "call createTopic(), or name the right one by fenceTopic(name)");
+                }
+                known.atMost(PAUSE).sleep();
+            }
         }
     }
 

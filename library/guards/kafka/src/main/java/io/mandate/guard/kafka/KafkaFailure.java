@@ -72,6 +72,9 @@ final class KafkaFailure extends Exception {
     }
 
     String remedy() {
+        if (cause() instanceof UnreadableTopicException unreadable) {
+            return unreadable.remedy();
+        }
         if (isDenied()) {
             return "check the credentials, and the ACLs that docs/library/guards/kafka.md lists";
         }

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -48,13 +49,36 @@ class FenceTopicTest {
     }
 
     @Test
-    void aMissingTopicIsNotCreatedByAWrite() {
-        KafkaGuard<String, String> guard = resource.open(withOwnTopic().operationTimeout(Duration.ofMillis(300)));
+    void aMissingTopicIsNamedAndNotCreatedByAWrite() {
+        KafkaGuard<String, String> guard = resource.open(withOwnTopic());
 
         assertThatThrownBy(() -> guard.fence(term(1)))
                 .isExactlyInstanceOf(GuardException.class)
-                .hasMessageContainingAll("nothing was written", "300 ms", "createTopic()");
+                .hasMessageContainingAll(
+                        "nothing was written", "fence topic " + resource.name + " does not exist", "createTopic()")
+                .hasMessageNotContaining("no success within");
         assertThat(Cluster.await(cluster.admin.listTopics().names())).doesNotContain(resource.name);
+    }
+
+    @Test
+    void aTransactionThatIsOpenOrHasJustEndedDoesNotHang() {
+        cluster.createTopic(resource.name, Map.of());
+        TopicPartition partition = new TopicPartition(resource.name, 0);
+        Deadline deadline = Deadline.after(Duration.ofMinutes(2));
+        try (KafkaProducer<String, String> other = cluster.initialised(resource.name)) {
+            other.beginTransaction();
+            Cluster.await(other.send(new ProducerRecord<>(resource.name, "key", "value")));
+            OpenTransaction open =
+                    OpenTransaction.firstIn(partition, cluster.admin, deadline).orElseThrow();
+
+            open.requireNotHanging(cluster.admin, deadline);
+            assertThat(open.stillOpen().remedy())
+                    .endsWith("--topic " + resource.name + " --partition 0 --start-offset 0");
+
+            other.commitTransaction();
+            assertThat(cluster.committed(resource.name, "key")).containsExactly("value");
+            open.requireNotHanging(cluster.admin, deadline);
+        }
     }
 
     @Test
