@@ -21,11 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /** Translates requests into HTTP, and responses into replies. Thread-safe. */
 final class ObjectWire {
     /** Enough of an error page to see what it is about. */
     private static final int ERROR_CHARACTERS_MAX = 200;
+
+    private static final int CAUSES_MAX = 16;
 
     private final HttpClient client;
     private final ObjectGuardOptions options;
@@ -114,6 +118,13 @@ final class ObjectWire {
 
     private Reply lost(ObjectRequest request, Throwable failure) {
         Throwable cause = Causes.unwrap(failure);
+        // A write stays in doubt: this may be the connection to where a redirect led.
+        if (request.upload() == null && isPlainServer(cause)) {
+            return new Reply.Refused(new GuardException(
+                    "the server of " + ObjectRequest.name(request.uri())
+                            + " answers without TLS: turn TLS on there, or begin the address with http://",
+                    cause));
+        }
         boolean neverConnected = cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException;
         // With this set the JDK sends a PUT again by itself, so that a refused connection may be the second one.
         boolean sentAgain = System.getProperty("jdk.httpclient.enableAllMethodRetry") != null;
@@ -123,6 +134,14 @@ final class ObjectWire {
                 "no answer from " + ObjectRequest.name(request.uri()) + " (" + cause + ")",
                 cause,
                 request.upload() != null && (!neverConnected || sentAgain || redirected));
+    }
+
+    /** The JDK has only this text for it, and sometimes wraps the exception. */
+    private static boolean isPlainServer(Throwable failure) {
+        return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause ->
+                        cause instanceof SSLException && Causes.describe(cause).contains("plaintext connection"));
     }
 
     private Reply reply(ObjectRequest request, HttpResponse<BoundedBody.Body> response) {
@@ -141,7 +160,7 @@ final class ObjectWire {
             boolean maybeApplied = request.upload() != null && status != 429;
             return new Reply.Lost(said(request, response), null, maybeApplied);
         }
-        if (status == 404 && MissingBucket.isSaidBy(response)) {
+        if (status == 404 && BucketPages.saysMissing(response)) {
             return new Reply.Refused(new GuardException(
                     "the bucket or container of " + ObjectRequest.name(request.uri())
                             + " does not exist: create it, or correct the address",
@@ -190,6 +209,10 @@ final class ObjectWire {
     private Version version(ObjectRequest request, HttpResponse<BoundedBody.Body> response) {
         String name = ObjectRequest.name(request.uri());
         HttpHeaders headers = response.headers();
+        if (headers.firstValue("ETag").isEmpty() && BucketPages.isListing(response)) {
+            throw new GuardException(
+                    name + " is a listing, not an object: name both the bucket and the object's key", null);
+        }
         String etag = headers.firstValue("ETag")
                 .orElseThrow(() -> new UnsafeServerException(name
                         + " has no ETag, without which no write can be made conditional: use a "

@@ -17,6 +17,11 @@ public interface AwsClient<C> extends AutoCloseable {
         return "";
     }
 
+    /** Whether it expects TLS of an endpoint that the user has named. Any thread may call it. */
+    default boolean mayLackTls() {
+        return false;
+    }
+
     /** Closes the client if it was made for the store. */
     @Override
     void close();

@@ -1,6 +1,8 @@
 package io.mandate.store.aws;
 
 import io.mandate.election.store.StoreException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -23,15 +25,16 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
      * Of a request.
      *
      * @param request such as "read an item"
+     * @param mayLackTls as {@link AwsClient#mayLackTls}
      */
-    StoreException of(String request, Throwable failure) {
+    StoreException of(String request, Throwable failure, boolean mayLackTls) {
         if (failure instanceof StoreException explained) {
             return explained;
         }
         // The SDK wraps what a provider of credentials throws.
         return failure.getCause() instanceof StoreException explained
                 ? explained
-                : failed(request, reason(failure), failure);
+                : failed(request, reason(failure, mayLackTls), failure);
     }
 
     /**
@@ -57,7 +60,7 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
         return new StoreException(store + " did not " + request + ": " + reason, failure);
     }
 
-    private String reason(Throwable failure) {
+    private String reason(Throwable failure, boolean mayLackTls) {
         if (failure instanceof AwsServiceException refused && refused.awsErrorDetails() != null) {
             String code = Repeats.code(failure);
             String advice = Repeats.refusesCredentials(failure)
@@ -74,6 +77,13 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
         }
         if (gist.startsWith("Unable to load credentials")) {
             return gist + "; give the client a role or keys";
+        }
+        // The SDK often reports a failed handshake as a closed connection, without its cause.
+        boolean reached =
+                !(failure.getCause() instanceof ConnectException || failure.getCause() instanceof UnknownHostException);
+        if (mayLackTls && reached) {
+            return gist + "; see whether the server has TLS with a certificate that this JVM trusts,"
+                    + " and begin the endpoint with http:// if it has no TLS";
         }
         return gist + "; " + forTheNetwork();
     }

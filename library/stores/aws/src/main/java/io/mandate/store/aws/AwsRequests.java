@@ -111,12 +111,12 @@ public final class AwsRequests<C> implements AutoCloseable {
                 return value;
             }
             if (!(failure instanceof TimeoutException || failure instanceof ApiCallTimeoutException)) {
-                throw failures.of(request, failure);
+                throw failures.of(request, failure, client.mayLackTls());
             }
             String awaited = client.awaitedCredentials();
             Throwable earlier = asked.earlierFailure;
             throw earlier != null && awaited.isEmpty()
-                    ? failures.of(request, earlier)
+                    ? failures.of(request, earlier, client.mayLackTls())
                     : failures.late(request, limit, asked.sent, awaited, failure);
         });
     }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,13 +41,19 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     private static final Duration NETWORK_TIMEOUT_MAX = Duration.ofSeconds(60);
 
     private final String threadName;
+    private final AwsLocation location;
     private final RenewedCredentials credentials;
     private final Function<EventLoopGroup, C> build;
     private @Nullable EventLoopGroup network;
     private @Nullable C client;
 
-    private OwnAwsClient(String threadName, RenewedCredentials credentials, Function<EventLoopGroup, C> build) {
+    private OwnAwsClient(
+            String threadName,
+            AwsLocation location,
+            RenewedCredentials credentials,
+            Function<EventLoopGroup, C> build) {
         this.threadName = threadName;
+        this.location = location;
         this.credentials = credentials;
         this.build = build;
     }
@@ -63,6 +70,7 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
         RenewedCredentials credentials = RenewedCredentials.ofThisProcess();
         return new OwnAwsClient<>(
                 threadName,
+                location,
                 credentials,
                 network -> build(builder.get().credentialsProvider(credentials), location, timeout, network));
     }
@@ -115,6 +123,11 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     @Override
     public String awaitedCredentials() {
         return credentials.awaited();
+    }
+
+    @Override
+    public boolean mayLackTls() {
+        return location.endpoint().toLowerCase(Locale.ROOT).startsWith("https:");
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
 import io.mandate.fixtures.Minio;
 import io.mandate.testkit.internal.StoppedTerm;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -100,6 +101,39 @@ class MinioTest {
                     .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withMessageContainingAll("NoSuchBucket", "aws s3 mb s3://missing");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"elections", "elections/", ""})
+    void theGuardTellsABucketFromAnObject(String path) {
+        assertThatExceptionOfType(GuardException.class)
+                .isThrownBy(guard(path, Clients.SIGNER)::read)
+                .withMessageContaining("the bucket and the object's key")
+                .withMessageNotContaining("ETag");
+    }
+
+    @Test
+    void theGuardNamesTlsIfTheServerHasNone() {
+        URI secure = URI.create(SERVER.uri("elections/manifest").toString().replace("http:", "https:"));
+        ObjectGuard guard = ObjectGuard.on(CLIENT)
+                .signer(Clients.SIGNER)
+                .requestTimeout(TIMEOUT)
+                .build(secure);
+
+        assertThatExceptionOfType(GuardException.class)
+                .isThrownBy(guard::read)
+                .withMessageContainingAll("TLS", "http://");
+    }
+
+    @Test
+    void theStoreNamesTlsIfTheServerHasNone() {
+        String secure = SERVER.storeAddress("elections").replace("http:", "https:");
+        try (LeaseStore store = Stores.open(secure, TIMEOUT, getClass().getClassLoader())) {
+            assertThat(store.read("key"))
+                    .failsWithin(TIMEOUT.multipliedBy(2))
+                    .withThrowableThat()
+                    .withMessageContainingAll("TLS", "http://");
         }
     }
 }

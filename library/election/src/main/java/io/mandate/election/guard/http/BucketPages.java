@@ -1,35 +1,46 @@
 package io.mandate.election.guard.http;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import java.util.zip.GZIPInputStream;
 
 /**
- * Tells a missing bucket from a missing object. Both have the status 404, but a reader that takes a mistyped bucket for
- * an empty checkpoint begins all work again.
+ * Reads what a server says of buckets. A missing bucket and a missing object both have the status 404, but a reader
+ * that takes a mistyped bucket for an empty checkpoint begins all work again.
  */
-final class MissingBucket {
+final class BucketPages {
     /** Of S3 and those with its interface, such as Google Cloud Storage; and of Azure's blobs, data lakes and files. */
     private static final Set<String> CODES =
             Set.of("NoSuchBucket", "NoSuchAccessPoint", "ContainerNotFound", "FilesystemNotFound", "ShareNotFound");
 
     private static final int PAGE_BYTES_MAX = 65_536;
 
-    private MissingBucket() {}
+    private BucketPages() {}
 
-    static boolean isSaidBy(HttpResponse<BoundedBody.Body> response) {
+    static boolean saysMissing(HttpResponse<BoundedBody.Body> response) {
         String page = page(response);
         String header = response.headers().firstValue("x-ms-error-code").orElse("");
         return CODES.stream().anyMatch(code -> code.equals(header) || page.contains("<Code>" + code + "</Code>"));
     }
 
-    /** A read accepts gzip, so an error may come packed. */
+    /** Whether the answer lists a bucket or all buckets, as S3 does for an address that lacks a key. */
+    static boolean isListing(HttpResponse<BoundedBody.Body> response) {
+        String page = page(response);
+        return page.contains("<ListBucketResult") || page.contains("<ListAllMyBucketsResult");
+    }
+
+    /** The beginning of the page. A read accepts gzip, so it may come packed. */
     private static String page(HttpResponse<BoundedBody.Body> response) {
         byte[] bytes = response.body().bytes;
         try {
             if (response.headers().allValues("Content-Encoding").contains("gzip")) {
-                bytes = Stamp.unpack(bytes, PAGE_BYTES_MAX).orElse(bytes);
+                try (InputStream unpacked = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
+                    bytes = unpacked.readNBytes(PAGE_BYTES_MAX);
+                }
             }
         } catch (IOException notPacked) {
             // Then it is read as it is.
