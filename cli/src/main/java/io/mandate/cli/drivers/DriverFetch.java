@@ -72,12 +72,13 @@ record DriverFetch(Installation installation, String maven) {
             // The profiles of the clone's launcher, which has built most of these modules already.
             command.addAll(List.of("-Pquick,launcher", "-pl", ":" + DriverProject.NAME, "-am"));
         }
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(project.toFile()).inheritIO();
+        // Even in batch mode, Debian's Maven prints codes that reset the colours, also into a file.
+        builder.environment().merge("MAVEN_OPTS", "-Djansi.noreset=true", (given, added) -> given + " " + added);
         Process process;
         try {
-            process = new ProcessBuilder(command)
-                    .directory(project.toFile())
-                    .inheritIO()
-                    .start();
+            process = builder.start();
         } catch (IOException missing) {
             throw new FetchException(maven + " cannot be started: install Maven 3.8.7 or newer, or copy the jars into "
                     + installation.drivers());

@@ -77,6 +77,13 @@ class DriverFetchTest {
     }
 
     @Test
+    void mavenIsToldToPrintNoColourCodes() throws Exception {
+        fetch("opt", "mkdir jars && echo \"$* $MAVEN_OPTS\" >jars/options.jar").fetch(Driver.H2);
+
+        assertThat(Files.readString(drivers().resolve("options.jar"))).contains(" -B ", "-Djansi.noreset=true");
+    }
+
+    @Test
     void aMissingMavenIsNamed() throws IOException {
         DriverFetch without = new DriverFetch(
                 fetch("opt", "").installation(), directory.resolve("none").toString());
