@@ -41,6 +41,7 @@ class StoreCommandTest {
                 .contains("leases     ended by the store")
                 .containsPattern("latency +[0-9.]+ ms to read a key, [0-9.]+ ms to write it")
                 .contains("writes     1 of 8 clients won each of 40 races")
+                .contains("creations  1 of 8 clients won each of 10 races")
                 .containsPattern("requests +[0-9.]+ a second, [0-9,]+ a day, for 1 idle election with 3 candidates");
         assertThat(Outcome.onStore(node.url(), "get", "--prefix", "mandate/check/")
                         .out())

@@ -27,9 +27,9 @@ import picocli.CommandLine.Spec;
         name = "check",
         description = {
             "Test a store, and print its guarantees, how fast it answers, and how many requests an election needs.",
-            "Several clients write a key at a time, to see whether the store accepts one of them only.",
+            "Several clients create or replace a key at once, to see whether the store accepts only one of them.",
             "Repeats a request that times out, for 30 seconds, and prints how many did.",
-            "Writes a few records, and deletes the keys in them. Exit code 1 if the store is no place for elections."
+            "Writes some records, and deletes the keys in them. Exit code 1 if the store is no place for elections."
         },
         mixinStandardHelpOptions = true)
 final class StoreCheckCommand implements Callable<Integer> {
@@ -120,12 +120,14 @@ final class StoreCheckCommand implements Callable<Integer> {
         result.with("readMillis", Fields.rounded(latencies.readMillis(), 1))
                 .with("writeMillis", Fields.rounded(latencies.writeMillis(), 1));
         print("latency", latencies.text());
-        WriteRaces.Seen races = WriteRaces.run(this::open, patience);
+        WriteRaces.Seen races = WriteRaces.run(WriteRaces.Kind.REPLACEMENT, this::open, patience);
         print("writes", races.text());
+        WriteRaces.Seen creations = WriteRaces.run(WriteRaces.Kind.CREATION, this::open, patience);
+        print("creations", creations.text());
         if (patience.timeouts() > 0) {
             print("timeouts", patience.timeouts() + " after " + timeout.duration.toMillis() + " ms; each was repeated");
         }
-        Optional<String> fault = fault(latencies, races);
+        Optional<String> fault = fault(latencies, races).or(() -> fault(latencies, creations));
         fault.ifPresent(this::refuse);
         return fault.isEmpty();
     }
@@ -138,7 +140,7 @@ final class StoreCheckCommand implements Callable<Integer> {
     static Optional<String> fault(Latencies latencies, WriteRaces.Seen races) {
         if (races.winnersMax() > 1) {
             return Optional.of("would have several leaders: " + races.winnersMax() + " of " + WriteRaces.CLIENTS
-                    + " clients have replaced 1 version; use another store");
+                    + " clients have " + races.kind().deed + "; use another store");
         }
         if (races.isTooLittle() && races.failedWrites() > 0) {
             throw new StoreException("only " + races.won() + " of " + races.races() + " races had a winner, too few to"

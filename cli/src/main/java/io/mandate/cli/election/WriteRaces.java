@@ -14,23 +14,40 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets several clients write a key at one version, again and again. A store that compares and writes in two steps, as
- * some servers with S3's interface do, accepts more than one of them now and then: so many candidates would lead.
+ * Lets several clients create a key, or write it at one version, again and again. A store that compares and writes in
+ * two steps, as some servers with S3's interface do, accepts more than one of them now and then: so many candidates
+ * would lead.
  */
 final class WriteRaces {
     static final int CLIENTS = 8;
-    static final int RACES = 40;
+
+    /** What the clients race for. A server may keep one condition and not the other. */
+    enum Kind {
+        REPLACEMENT(40, "replaced 1 version"),
+
+        /** Fewer, because in a store without leases each leaves a record. */
+        CREATION(10, "created 1 key");
+
+        final int races;
+        final String deed;
+
+        Kind(int races, String deed) {
+            this.races = races;
+            this.deed = deed;
+        }
+    }
 
     /**
      * What happened.
      *
-     * @param races fewer than {@value #RACES} if one had several winners, which is then the last
+     * @param races fewer than those of the kind if one had several winners, which is then the last
      * @param won the races with one winner
      * @param winnersMax of one race
      * @param failedWrites those without an answer, which have not won: nobody would lead there
      * @param lastFailure why the last of them had none
      */
     record Seen(
+            Kind kind,
             int races,
             int won,
             int winnersMax,
@@ -38,7 +55,7 @@ final class WriteRaces {
             @Nullable String lastFailure) {
         /** Whether too few races had a winner to show anything. */
         boolean isTooLittle() {
-            return won < RACES / 2;
+            return won < kind.races / 2;
         }
 
         String text() {
@@ -57,8 +74,8 @@ final class WriteRaces {
         }
     }
 
-    private final String key =
-            "mandate/check/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/race";
+    private final String directory =
+            "mandate/check/" + Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final List<LeaseStore> clients = new ArrayList<>();
     private final Patience patience;
     private int failedWrites;
@@ -69,45 +86,57 @@ final class WriteRaces {
     }
 
     /**
-     * Runs the races, and deletes the key.
+     * Runs the races, and deletes their keys.
      *
      * @param open opens a new connection to the store
      */
-    static Seen run(Supplier<LeaseStore> open, Patience patience) throws InterruptedException {
+    static Seen run(Kind kind, Supplier<LeaseStore> open, Patience patience) throws InterruptedException {
         WriteRaces races = new WriteRaces(patience);
         try {
             for (int i = 0; i < CLIENTS; i++) {
-                LeaseStore client = open.get();
-                races.clients.add(client);
-                // A client that has yet to connect would come too late for a race.
-                patience.answer(() -> client.read(races.key));
+                races.clients.add(open.get());
             }
-            return races.raceAll();
+            return races.raceAll(kind);
         } finally {
             races.clients.forEach(LeaseStore::close);
         }
     }
 
-    private Seen raceAll() throws InterruptedException {
+    private Seen raceAll(Kind kind) throws InterruptedException {
         LeaseStore first = clients.get(0);
-        Optional<Entry> present = Optional.empty();
+        long version = 0;
         int races = 0;
         int won = 0;
         int winnersMax = 0;
-        while (races < RACES && winnersMax <= 1) {
-            int winners = race(races++, present.map(Entry::version).orElse(0L));
+        boolean over = false;
+        while (!over) {
+            // A store without leases keeps a directory in one record, so only a new directory has it create one.
+            String key = directory + (kind == Kind.CREATION ? "-" + races : "") + "/race";
+            if (races == 0 || kind == Kind.CREATION) {
+                lineUp(key);
+            }
+            int winners = race(key, races++, version);
             won += winners == 1 ? 1 : 0;
             winnersMax = Math.max(winnersMax, winners);
-            present = patience.answer(() -> first.read(key));
+            over = races == kind.races || winners > 1;
+            Optional<Entry> present = patience.answer(() -> first.read(key));
+            if (present.isPresent() && (over || kind == Kind.CREATION)) {
+                patience.answer(() -> first.delete(key, present.get().creation()));
+            } else {
+                version = present.map(Entry::version).orElse(0L);
+            }
         }
-        if (present.isPresent()) {
-            long creation = present.get().creation();
-            patience.answer(() -> first.delete(key, creation));
-        }
-        return new Seen(races, won, winnersMax, failedWrites, lastFailure);
+        return new Seen(kind, races, won, winnersMax, failedWrites, lastFailure);
     }
 
-    private int race(int number, long version) throws InterruptedException {
+    /** A client that has yet to connect, or to read the key's record, would come too late for a race. */
+    private void lineUp(String key) throws InterruptedException {
+        for (LeaseStore client : clients) {
+            patience.answer(() -> client.read(key));
+        }
+    }
+
+    private int race(String key, int number, long version) throws InterruptedException {
         List<CompletionStage<CasResult>> writes = new ArrayList<>();
         for (int i = 0; i < clients.size(); i++) {
             writes.add(clients.get(i).compareAndSet(key, version, "client " + i + " in race " + number, 0));

@@ -1,5 +1,7 @@
 package io.mandate.cli.election;
 
+import static io.mandate.cli.election.WriteRaces.Kind.CREATION;
+import static io.mandate.cli.election.WriteRaces.Kind.REPLACEMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +9,9 @@ import io.mandate.cli.support.Patience;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
+import io.mandate.election.store.records.CasStore;
+import io.mandate.election.store.records.EmulatedLeases;
+import io.mandate.testkit.InMemoryCasStore;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.PlantedStoreFault;
 import io.mandate.testkit.SimulatedStore;
@@ -15,8 +20,10 @@ import java.io.StringWriter;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -56,7 +63,7 @@ class WriteRacesTest {
 
     @Test
     void aStoreThatKeepsConditionsHasOneWinnerInEachRace() throws Exception {
-        WriteRaces.Seen seen = WriteRaces.run(store::connect, patience);
+        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, store::connect, patience);
 
         assertThat(seen.text()).isEqualTo("1 of 8 clients won each of 40 races");
         assertThat(StoreCheckCommand.fault(SOUND, seen)).isEmpty();
@@ -67,7 +74,7 @@ class WriteRacesTest {
     void aStoreThatAcceptsSeveralWritesAtOneVersionIsConvicted() throws Exception {
         store.plant(PlantedStoreFault.EXPECTED_VERSION_IGNORED);
 
-        WriteRaces.Seen seen = WriteRaces.run(store::connect, patience);
+        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, store::connect, patience);
 
         assertThat(seen.text()).startsWith("8 of 8 clients won race ");
         assertThat(StoreCheckCommand.fault(SOUND, seen).orElseThrow()).contains("several leaders");
@@ -78,7 +85,7 @@ class WriteRacesTest {
         Supplier<LeaseStore> open = () -> connect("compareAndSet"::equals, WriteRacesTest::refusal);
 
         Latencies latencies = Latencies.measure(open.get(), patience);
-        WriteRaces.Seen seen = WriteRaces.run(open, patience);
+        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, open, patience);
 
         assertThat(latencies.text()).endsWith("20 of 20 writes were refused");
         assertThat(seen.text()).isEqualTo("none of 8 clients won any of 40 races");
@@ -87,7 +94,8 @@ class WriteRacesTest {
 
     @Test
     void racesWithoutAnswersProveNothing() throws Exception {
-        WriteRaces.Seen seen = WriteRaces.run(() -> connect("compareAndSet"::equals, this::timeout), patience);
+        WriteRaces.Seen seen =
+                WriteRaces.run(REPLACEMENT, () -> connect("compareAndSet"::equals, this::timeout), patience);
 
         assertThat(seen.text()).isEqualTo("none of 8 clients won any of 40 races; 320 of 320 writes failed");
         assertThatThrownBy(() -> StoreCheckCommand.fault(SOUND, seen))
@@ -99,7 +107,7 @@ class WriteRacesTest {
     void aFewRacesWithoutAnswersAreCounted() throws Exception {
         Predicate<String> twoRaces = method -> method.equals("compareAndSet") && writes++ < 2 * WriteRaces.CLIENTS;
 
-        WriteRaces.Seen seen = WriteRaces.run(() -> connect(twoRaces, this::timeout), patience);
+        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, () -> connect(twoRaces, this::timeout), patience);
 
         assertThat(seen.text())
                 .isEqualTo("1 of 8 clients won 38 of 40 races, and nobody the rest; 16 of 320 writes failed");
@@ -113,7 +121,45 @@ class WriteRacesTest {
         Latencies latencies = Latencies.measure(open.get(), patience);
 
         assertThat(patience.timeouts()).isEqualTo(4);
-        assertThat(StoreCheckCommand.fault(latencies, WriteRaces.run(open, patience)))
+        assertThat(StoreCheckCommand.fault(latencies, WriteRaces.run(REPLACEMENT, open, patience)))
                 .isEmpty();
+    }
+
+    @Test
+    void eachRaceForACreationHasOneWinnerAndLeavesNoKey() throws Exception {
+        WriteRaces.Seen seen = WriteRaces.run(CREATION, store::connect, patience);
+
+        assertThat(seen.text()).isEqualTo("1 of 8 clients won each of 10 races");
+        assertThat(StoreCheckCommand.fault(SOUND, seen)).isEmpty();
+        assertThat(Patience.once(store.connect().list("mandate/check/", 1))).isEmpty();
+    }
+
+    @Test
+    void aStoreThatCreatesOnlyItsThirdRecordSeveralTimesIsDetected() throws Exception {
+        InMemoryCasStore records = new InMemoryCasStore(Runnable::run);
+        Set<String> created = ConcurrentHashMap.newKeySet();
+        Predicate<String> faulty = name -> {
+            created.add(name);
+            return created.size() == 3;
+        };
+
+        WriteRaces.Seen seen = WriteRaces.run(CREATION, () -> grantingCreations(records.connect(), faulty), patience);
+
+        assertThat(StoreCheckCommand.fault(SOUND, seen).orElseThrow()).contains("8 of 8 clients have created 1 key");
+    }
+
+    /** Tells every client that it has created one of the chosen records of keys. */
+    private static LeaseStore grantingCreations(CasStore sound, Predicate<String> chosen) {
+        return new EmulatedLeases((CasStore) Proxy.newProxyInstance(
+                CasStore.class.getClassLoader(), new Class<?>[] {CasStore.class}, (proxy, method, arguments) -> {
+                    boolean granted = method.getName().equals("compareAndSet")
+                            && arguments[0] instanceof String name
+                            && name.startsWith("keys/")
+                            && arguments[1].equals("")
+                            && chosen.test(name);
+                    return granted
+                            ? CompletableFuture.completedFuture(Optional.of("1"))
+                            : method.invoke(sound, arguments);
+                }));
     }
 }
