@@ -10,6 +10,7 @@ import io.mandate.cli.support.StoreAddress;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
+import io.mandate.election.store.records.EmulatedLeases;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -124,12 +125,27 @@ final class StoreCheckCommand implements Callable<Integer> {
         print("writes", races.text());
         WriteRaces.Seen creations = WriteRaces.run(WriteRaces.Kind.CREATION, this::open, patience);
         print("creations", creations.text());
+        if (store instanceof EmulatedLeases onRecords) {
+            print("missing", replaceMissingRecord(onRecords, patience));
+        }
         if (patience.timeouts() > 0) {
             print("timeouts", patience.timeouts() + " after " + timeout.duration.toMillis() + " ms; each was repeated");
         }
         Optional<String> fault = fault(latencies, races).or(() -> fault(latencies, creations));
         fault.ifPresent(this::refuse);
         return fault.isEmpty();
+    }
+
+    /** Says what happened. It is no part of the verdict, because elections delete no records. */
+    static String replaceMissingRecord(EmulatedLeases store, Patience patience) throws InterruptedException {
+        String write = "a replacement of a missing record ";
+        try {
+            return patience.answer(store::probeReplacementOfMissingRecord)
+                    ? write + "was accepted, which is harmless while nobody deletes records"
+                    : write + "was refused";
+        } catch (StoreException failed) {
+            return write + "failed: " + failed.getMessage();
+        }
     }
 
     /**

@@ -162,4 +162,13 @@ class WriteRacesTest {
                             : method.invoke(sound, arguments);
                 }));
     }
+
+    @Test
+    void aSoundStoreRefusesToReplaceAMissingRecord() throws Exception {
+        InMemoryCasStore records = new InMemoryCasStore(Runnable::run);
+        try (EmulatedLeases leases = new EmulatedLeases(records)) {
+            assertThat(StoreCheckCommand.replaceMissingRecord(leases, patience)).endsWith("was refused");
+            assertThat(records.traffic().refused()).isEqualTo(2);
+        }
+    }
 }

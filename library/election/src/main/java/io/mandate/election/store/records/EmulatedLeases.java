@@ -119,6 +119,15 @@ public final class EmulatedLeases implements LeaseStore {
         return guarantees;
     }
 
+    /**
+     * Tests whether the store accepts a write that expects a version of a missing record, as some servers with S3's
+     * interface do. Elections are safe on such a store, because they delete no records. If it accepts the write, a
+     * small record stays. Fails with a {@link StoreException} if the store does not answer.
+     */
+    public CompletionStage<Boolean> probeReplacementOfMissingRecord() {
+        return ask(probe::replacesMissingRecord);
+    }
+
     private <A> CompletionStage<A> ask(Supplier<CompletionStage<A>> request) {
         return pending.track(() -> onLoop(request));
     }

@@ -15,12 +15,18 @@ final class StoreProbe {
     /** Several clients may probe at a time. */
     private static final int PROBE_RECORDS = 16;
 
+    /** These follow the others. Each test uses one up, but only in a store that fails it. */
+    private static final int MISSING_RECORDS = 4_096;
+
     private static final int ATTEMPTS_MAX = 10;
 
     private final Records records;
     private final RandomGenerator random;
     private @Nullable CompletableFuture<Boolean> last;
     private boolean convicted;
+
+    /** A record that exists once the store has passed. */
+    private String probed = "";
 
     StoreProbe(Records records, RandomGenerator random) {
         this.records = records;
@@ -39,6 +45,7 @@ final class StoreProbe {
 
     private CompletableFuture<Boolean> probe(int attempts) {
         String name = "probe/" + random.nextInt(PROBE_RECORDS);
+        probed = name;
         return records.read(name)
                 .thenCompose(found -> write(name, found.version()).thenCompose(written -> {
                     if (written.isPresent()) {
@@ -72,6 +79,22 @@ final class StoreProbe {
                             ? "that creates " + name
                             : "at version " + replaced.version() + " of " + name)
                     + ": it ignores the conditions of writes, so 2 candidates would lead; use another store");
+        });
+    }
+
+    /** After {@link #pass}. Versions are opaque, so the write expects that of another record. */
+    CompletableFuture<Boolean> replacesMissingRecord() {
+        return records.read(probed).thenCompose(present -> replaceMissing(present.version(), ATTEMPTS_MAX));
+    }
+
+    private CompletableFuture<Boolean> replaceMissing(String version, int attempts) {
+        String name = "probe/" + (PROBE_RECORDS + random.nextInt(MISSING_RECORDS));
+        return records.read(name).thenCompose(found -> {
+            if (found.isAbsent()) {
+                return write(name, version).thenApply(Optional::isPresent);
+            }
+            // Only an accepted replacement creates such a record.
+            return attempts > 1 ? replaceMissing(version, attempts - 1) : CompletableFuture.completedFuture(true);
         });
     }
 

@@ -12,6 +12,7 @@ import io.mandate.election.guard.http.ObjectGuard;
 import io.mandate.election.guard.http.RequestSigner;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
+import io.mandate.election.store.records.EmulatedLeases;
 import io.mandate.fixtures.Minio;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.net.URI;
@@ -134,6 +135,16 @@ class MinioTest {
                     .failsWithin(TIMEOUT.multipliedBy(2))
                     .withThrowableThat()
                     .withMessageContainingAll("TLS", "http://");
+        }
+    }
+
+    @Test
+    void theProbeSeesThatAMissingObjectIsReplaced() {
+        S3Records records = Clients.records(SERVER.address(), Clients.OPTIONS.withPrefix("replaced"));
+        try (EmulatedLeases store = new EmulatedLeases(records)) {
+            var accepted = store.probeReplacementOfMissingRecord().toCompletableFuture();
+
+            assertThat(accepted.join()).isTrue();
         }
     }
 }
