@@ -3,6 +3,8 @@ package io.mandate.store.aws;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.reactivestreams.Publisher;
+import org.reactivestreams.Subscriber;
+import org.reactivestreams.Subscription;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.http.SdkHttpResponse;
@@ -40,30 +42,58 @@ record ClosingAfterRefusal(SdkAsyncHttpClient client) implements SdkAsyncHttpCli
                 .build());
     }
 
-    private record Handler(SdkAsyncHttpResponseHandler next) implements SdkAsyncHttpResponseHandler {
+    private static final class Handler implements SdkAsyncHttpResponseHandler {
+        private final SdkAsyncHttpResponseHandler next;
+        private boolean refused;
+
+        Handler(SdkAsyncHttpResponseHandler next) {
+            this.next = next;
+        }
+
         @Override
         public void onHeaders(SdkHttpResponse response) {
-            if (response.statusCode() == PRECONDITION_FAILED) {
-                throw AwsServiceException.builder()
-                        .statusCode(PRECONDITION_FAILED)
-                        .awsErrorDetails(AwsErrorDetails.builder()
-                                .errorCode("PreconditionFailed")
-                                .sdkHttpResponse(response)
-                                .build())
-                        .build();
+            refused = response.statusCode() == PRECONDITION_FAILED;
+            if (!refused) {
+                next.onHeaders(response);
             }
-            next.onHeaders(response);
         }
 
         @Override
         public void onStream(Publisher<ByteBuffer> body) {
-            next.onStream(body);
+            if (!refused) {
+                next.onStream(body);
+                return;
+            }
+            body.subscribe(new Cancelling());
+            throw AwsServiceException.builder()
+                    .statusCode(PRECONDITION_FAILED)
+                    .awsErrorDetails(AwsErrorDetails.builder()
+                            .errorCode("PreconditionFailed")
+                            .build())
+                    .build();
         }
 
         @Override
         public void onError(Throwable failure) {
             next.onError(failure);
         }
+    }
+
+    /** A body without a subscriber would keep Netty's buffers for ever. */
+    private static final class Cancelling implements Subscriber<ByteBuffer> {
+        @Override
+        public void onSubscribe(Subscription subscription) {
+            subscription.cancel();
+        }
+
+        @Override
+        public void onNext(ByteBuffer unwanted) {}
+
+        @Override
+        public void onError(Throwable closed) {}
+
+        @Override
+        public void onComplete() {}
     }
 
     @Override
