@@ -12,11 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs scenarios of the application, one after the other: a fault alone, and then two pairs. */
+/**
+ * Runs scenarios of the application, one after the other: a fault alone, and then two pairs. With early take-over a
+ * reset follows alone, and another in a pair.
+ */
 public final class Applications {
     private static final int PAIRS = 2;
     private static final long ACKNOWLEDGED_FLOOR = 30;
@@ -32,7 +35,7 @@ public final class Applications {
     }
 
     public static List<Result> run(String name, Seeds seeds, Path results, Path scratch) throws IOException {
-        Applications run = new Applications(Setup.valueOf(name.toUpperCase(Locale.ROOT)), scratch);
+        Applications run = new Applications(Setup.named(name), scratch);
         List<Result> all = new ArrayList<>();
         try {
             for (long seed : seeds.all()) {
@@ -43,7 +46,7 @@ public final class Applications {
                         "seed " + seed,
                         plan(seed, run.setup) + ", " + result.sum("acknowledged") + " writes, " + result.sum("over")
                                 + " refused by the deadline, " + result.sum("stale") + " by the token, "
-                                + result.sum("late") + " applied late",
+                                + result.sum("late") + " applied late, " + result.sum("overlaps") + " overlaps",
                         System.out);
                 all.add(result);
             }
@@ -56,12 +59,15 @@ public final class Applications {
     /** Successive seeds begin with each fault in turn. Kubernetes' one server does not fail over. */
     static List<List<Fault>> plan(long seed, Setup setup) {
         SplittableRandom random = new SplittableRandom(seed);
-        Fault[] faults = Fault.values();
-        List<List<Fault>> rounds = new ArrayList<>(List.of(List.of(faults[Math.floorMod(seed - 1, faults.length)])));
+        List<Fault> faults = Stream.concat(Fault.OF_PROCESSES.stream(), Fault.OF_SURROUNDINGS.stream())
+                .toList();
+        List<List<Fault>> rounds = new ArrayList<>(List.of(alone(faults, seed)));
         for (int pair = 0; pair < PAIRS; pair++) {
-            rounds.add(List.of(
-                    faults[random.nextInt(Fault.OF_PROCESSES, faults.length)],
-                    faults[random.nextInt(Fault.OF_PROCESSES)]));
+            rounds.add(pair(Fault.OF_PROCESSES, random));
+        }
+        if (setup.takesOverEarly()) {
+            rounds.add(alone(Fault.RESETS, seed));
+            rounds.add(pair(Fault.RESETS, random));
         }
         return rounds.stream()
                 .map(round -> round.stream()
@@ -69,6 +75,16 @@ public final class Applications {
                         .toList())
                 .filter(round -> !round.isEmpty())
                 .toList();
+    }
+
+    private static List<Fault> alone(List<Fault> faults, long seed) {
+        return List.of(faults.get(Math.floorMod(seed - 1, faults.size())));
+    }
+
+    private static List<Fault> pair(List<Fault> faults, SplittableRandom random) {
+        return List.of(
+                Fault.OF_SURROUNDINGS.get(random.nextInt(Fault.OF_SURROUNDINGS.size())),
+                faults.get(random.nextInt(faults.size())));
     }
 
     private Stage stage() throws IOException {
@@ -97,7 +113,11 @@ public final class Applications {
             fleet.awaitStart();
             List<Outage> outages = new ArrayList<>();
             for (List<Fault> round : plan(seed, setup)) {
+                int termsBefore = fleet.termsOfLeaders();
                 outages.add(round(fleet, round, random));
+                if (Fault.RESETS.containsAll(round)) {
+                    result.add(fleet.termsOfLeaders() == termsBefore ? "survived" : "deposed", round.get(0));
+                }
             }
             fleet.judge(result, outages);
         } catch (Exception | AssertionError stuck) {
@@ -109,7 +129,7 @@ public final class Applications {
         }
     }
 
-    /** The victim is the leader. The others must take over its work while the faults last. */
+    /** The victim is the leader. Its work must go on, there or elsewhere, while the faults last. */
     private static Outage round(Fleet fleet, List<Fault> round, SplittableRandom random) throws Exception {
         long fromNanos = System.nanoTime();
         List<Fault.Injected> injected = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.mandate.verify.nemesis.application;
 
+import io.mandate.verify.process.Waits;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -11,10 +12,17 @@ enum Fault {
     CUT_OFF_FROM_STORE,
     CUT_OFF_FROM_ALL,
     CLOCK_JUMPS,
-    STORE_FAILS_OVER;
+    STORE_FAILS_OVER,
+    RESET_BOTH_SIDES,
+    RESET_CLIENT_SIDE,
+    RESET_STORE_SIDE;
 
-    /** A pair has one of the last two, and then one of the others. */
-    static final int OF_PROCESSES = 4;
+    static final List<Fault> OF_PROCESSES = List.of(PAUSE, KILL, CUT_OFF_FROM_STORE, CUT_OFF_FROM_ALL);
+
+    /** A pair begins with one of these. */
+    static final List<Fault> OF_SURROUNDINGS = List.of(CLOCK_JUMPS, STORE_FAILS_OVER);
+
+    static final List<Fault> RESETS = List.of(RESET_BOTH_SIDES, RESET_CLIENT_SIDE, RESET_STORE_SIDE);
 
     /** A fault that lasts. */
     interface Injected {
@@ -47,6 +55,22 @@ enum Fault {
                 yield victim.clock::correct;
             }
             case STORE_FAILS_OVER -> fleet.stage.store().failOver().begin();
+            case RESET_BOTH_SIDES -> reset(fleet, victim, Relay.Side.SERVER, Relay.Side.CLIENT);
+            case RESET_CLIENT_SIDE -> reset(fleet, victim, Relay.Side.CLIENT);
+            case RESET_STORE_SIDE -> reset(fleet, victim, Relay.Side.SERVER);
+        };
+    }
+
+    private static Injected reset(Fleet fleet, Instance victim, Relay.Side... sides) {
+        // A failover may just have closed them all.
+        Waits.until(Fleet.PROGRESS_TIMEOUT, () -> victim.toStore.stream().anyMatch(Relay::hasConnections));
+        long fromNanos = System.nanoTime();
+        victim.toStore.forEach(relay -> relay.reset(sides));
+        return () -> {
+            if (List.of(sides).contains(Relay.Side.SERVER)) {
+                fleet.seemingDeaths.add(new SeemingDeath(victim.name, fromNanos, System.nanoTime()));
+            }
+            return victim.toStore.stream().map(Relay::finishResets).toList().contains(true);
         };
     }
 

@@ -22,11 +22,12 @@ final class Fleet implements Closeable {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
     /** Ten TTLs: this judges whether the work goes on, and not how soon. */
-    private static final Duration PROGRESS_TIMEOUT = Worker.TTL.multipliedBy(10);
+    static final Duration PROGRESS_TIMEOUT = Worker.TTL.multipliedBy(10);
 
     final Stage stage;
     final Journal journal;
     final List<Instance> instances = new ArrayList<>();
+    final List<SeemingDeath> seemingDeaths = new ArrayList<>();
     private final Ledgers ledgers;
     private final Events events;
 
@@ -54,7 +55,13 @@ final class Fleet implements Closeable {
 
     Instance lastWriterOf(String resource) {
         String id = events.of(resource).lastAcknowledged().orElse(NAMES.get(0));
-        return instances.get(NAMES.indexOf(id.substring(0, 1)));
+        return instances.get(NAMES.indexOf(Testimony.instanceOf(id)));
+    }
+
+    /** How many terms of the election have begun. */
+    int termsOfLeaders() {
+        events.readOn();
+        return events.of(Ledgers.TABLE).terms.size();
     }
 
     /** Each resource must take a write that is sent from now on. */
@@ -84,7 +91,7 @@ final class Fleet implements Closeable {
         events.readOn();
         for (String resource : stage.setup().resources()) {
             new LedgerJudge(resource, events.of(resource), ledgers.entries(resource), result, journal)
-                    .judge(stage.setup());
+                    .judge(stage.setup(), seemingDeaths);
         }
         List<Long> ofTheLeader = events.of(Ledgers.TABLE).acknowledgedNanos();
         outages.forEach(outage -> outage.addTo(result, List.of(ofTheLeader)));

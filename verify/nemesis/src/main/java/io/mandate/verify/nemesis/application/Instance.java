@@ -49,6 +49,7 @@ final class Instance implements Closeable {
         command.addAll(clock.environment());
         command.add(Programs.ofJdk("java"));
         command.addAll(JVM_OPTIONS);
+        command.add("-Djava.io.tmpdir=" + stage.scratch()); // a killed process leaves its mark there
         command.addAll(List.of(
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -7,11 +7,13 @@ import io.mandate.verify.nemesis.rig.Journal;
 import io.mandate.verify.nemesis.worker.Ledgers.Entry;
 import io.mandate.verify.result.Result;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
  */
 record LedgerJudge(String resource, Testimony testimony, List<Entry> entries, Result result, Journal journal) {
     /** Without a guard a late write is counted, and is no finding, because nobody has promised otherwise. */
-    void judge(Setup setup) {
+    void judge(Setup setup, List<SeemingDeath> seemingDeaths) {
         result.add("acknowledged", testimony.acknowledgements.size())
                 .add("terms", testimony.validityByToken.size())
                 .add("over", testimony.refusedByDeadline)
@@ -32,8 +34,10 @@ record LedgerJudge(String resource, Testimony testimony, List<Entry> entries, Re
             requireAcknowledgedWrites();
             requireUnique("TOKEN_TWICE", testimony.terms.stream());
             requireUnique("SLOT_TWICE", entries.stream().map(Entry::slot).filter(slot -> !slot.equals("-")));
-            requireOneValidTerm(setup.store == ServedStore.Kind.POSTGRESQL
-                    && result.all("fired").contains(Fault.STORE_FAILS_OVER.name()));
+            requireOneValidTerm(
+                    setup.store == ServedStore.Kind.POSTGRESQL
+                            && result.all("fired").contains(Fault.STORE_FAILS_OVER.name()),
+                    seemingDeaths);
             askLincheck();
         }
     }
@@ -80,17 +84,29 @@ record LedgerJudge(String resource, Testimony testimony, List<Entry> entries, Re
     }
 
     /** @param commitsWereLost then the manual allows for two leaders until the next renewal */
-    private void requireOneValidTerm(boolean commitsWereLost) {
-        long validUntilNanos = Long.MIN_VALUE;
-        for (Map.Entry<Long, Testimony.Validity> term : testimony.validityByToken.entrySet()) {
-            if (term.getValue().firstNanos() < validUntilNanos) {
+    private void requireOneValidTerm(boolean commitsWereLost, List<SeemingDeath> seemingDeaths) {
+        Map<Long, Long> validUntilNanosByToken = new HashMap<>();
+        testimony.validityByToken.forEach((token, validity) -> {
+            long beganNanos = validity.firstNanos();
+            List<Map.Entry<Long, Long>> stillValid = validUntilNanosByToken.entrySet().stream()
+                    .filter(earlier -> beganNanos < earlier.getValue())
+                    .toList();
+            if (!stillValid.isEmpty()) {
                 result.add("overlaps", 1);
-                if (!commitsWereLost) {
-                    found("TWO_VALID_TERMS", "an earlier term was still valid in term " + term.getKey());
+            }
+            for (Map.Entry<Long, Long> earlier : stillValid) {
+                String holder = testimony.holderOf(earlier.getKey()).orElse("an unknown instance");
+                String overlap = "term " + earlier.getKey() + " of " + holder + " was still valid "
+                        + TimeUnit.NANOSECONDS.toMillis(earlier.getValue() - beganNanos) + " ms into term " + token;
+                if (commitsWereLost
+                        || seemingDeaths.stream().anyMatch(death -> death.allowsOverlap(holder, beganNanos))) {
+                    journal.note(resource + ": " + overlap);
+                } else {
+                    found("TWO_VALID_TERMS", overlap);
                 }
             }
-            validUntilNanos = Math.max(validUntilNanos, term.getValue().lastNanos());
-        }
+            validUntilNanosByToken.put(token, validity.lastNanos());
+        });
     }
 
     /** Lincheck gets the answers of the instances, and of the ledger only its length and the unanswered writes. */

@@ -13,6 +13,8 @@ enum Setup {
     ETCD(Library.MANDATE, ServedStore.Kind.ETCD),
     POSTGRESQL(Library.MANDATE, ServedStore.Kind.POSTGRESQL),
     ZOOKEEPER(Library.MANDATE, ServedStore.Kind.ZOOKEEPER),
+    MANDATE_EARLY(Library.MANDATE_WITH_EARLY_TAKE_OVER, ServedStore.Kind.MANDATE),
+    POSTGRESQL_EARLY(Library.MANDATE_WITH_EARLY_TAKE_OVER, ServedStore.Kind.POSTGRESQL),
     UNGUARDED(Library.MANDATE_WITHOUT_GUARDS, ServedStore.Kind.MANDATE),
     CURATOR(Library.CURATOR, ServedStore.Kind.ZOOKEEPER),
     SHEDLOCK(Library.SHEDLOCK, ServedStore.Kind.POSTGRESQL),
@@ -26,8 +28,16 @@ enum Setup {
         this.store = store;
     }
 
+    static Setup named(String name) {
+        return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
     boolean isGuarded() {
-        return library == Library.MANDATE;
+        return library == Library.MANDATE || takesOverEarly();
+    }
+
+    boolean takesOverEarly() {
+        return library == Library.MANDATE_WITH_EARLY_TAKE_OVER;
     }
 
     List<String> resources() {
@@ -41,6 +51,6 @@ enum Setup {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

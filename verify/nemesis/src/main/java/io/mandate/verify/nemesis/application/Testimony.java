@@ -54,6 +54,18 @@ final class Testimony {
         }
     }
 
+    static String instanceOf(String id) {
+        return id.substring(0, 1);
+    }
+
+    /** Empty if the term has sent no write. */
+    Optional<String> holderOf(long token) {
+        return tokensById.entrySet().stream()
+                .filter(write -> write.getValue() == token)
+                .map(write -> instanceOf(write.getKey()))
+                .findAny();
+    }
+
     long callNanos(String id) {
         return Objects.requireNonNull(callNanosById.get(id), id);
     }

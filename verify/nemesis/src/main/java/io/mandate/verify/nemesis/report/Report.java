@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 public final class Report {
     private static final List<String> SERVERS = List.of("mandate", "etcd", "released");
     private static final List<String> GUARDED = List.of("mandate", "etcd", "postgresql", "zookeeper");
+    private static final List<String> EARLY = List.of("mandate-early", "postgresql-early");
     private static final List<String> UNGUARDED = List.of("unguarded", "curator", "shedlock", "fabric8");
     private static final List<String> SIMULATIONS =
             List.of("election", "emulated", "locks", "schedules", "partitions", "load", "raft", "store");
@@ -37,6 +38,7 @@ public final class Report {
         Report report = new Report(results);
         Map<String, List<Result>> clusters = report.runs("clusters", SERVERS);
         Map<String, List<Result>> guarded = report.runs("applications", GUARDED);
+        Map<String, List<Result>> early = report.runs("applications", EARLY);
         Map<String, List<Result>> unguarded = report.runs("applications", UNGUARDED);
         Map<String, List<Result>> simulations = report.runs("simulations", SIMULATIONS);
         List<Result> mistakes = report.read("mistakes");
@@ -54,6 +56,9 @@ public final class Report {
                 Map.entry("guarded", Tables.guarded(guarded)),
                 Map.entry("unguarded", Tables.corrupted(applications)),
                 Map.entry("application-faults", Tables.fired(applications)),
+                Map.entry("early", Tables.guarded(early)),
+                Map.entry("early-faults", Tables.fired(early)),
+                Map.entry("resets", Tables.resets(early)),
                 Map.entry("simulations", Tables.simulations(simulations)),
                 Map.entry("mistakes", Tables.words(mistakes, "convicted", "test", "planted", "convicted")),
                 Map.entry("fuzz", Tables.fuzz(fuzz)),
@@ -65,6 +70,7 @@ public final class Report {
         return Stream.of(
                         List.of(clusters.getOrDefault("mandate", List.of()), mistakes, fuzz, soak),
                         guarded.values(),
+                        early.values(),
                         simulations.values())
                 .flatMap(Collection::stream)
                 .flatMap(List::stream)

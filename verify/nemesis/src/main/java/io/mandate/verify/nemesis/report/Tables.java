@@ -81,6 +81,19 @@ final class Tables {
         return table;
     }
 
+    static Table resets(Map<String, List<Result>> runs) {
+        Table table = Table.of("setup", "fault", "leader kept its term", "leader was deposed");
+        runs.forEach((setup, all) -> Stream.concat(values(all, "survived"), values(all, "deposed"))
+                .distinct()
+                .sorted()
+                .forEach(fault -> table.row(
+                        setup,
+                        "`" + fault + "`",
+                        values(all, "survived").filter(fault::equals).count(),
+                        values(all, "deposed").filter(fault::equals).count())));
+        return table;
+    }
+
     static Table simulations(Map<String, List<Result>> runs) {
         Table table = Table.of("simulation", "seeds", "terms", "seeds with a violation");
         runs.forEach((kind, all) -> table.row(kind, distinctSeeds(all), sum(all, "terms"), sum(all, "violated")));

@@ -14,8 +14,12 @@ import io.mandate.verify.nemesis.worker.Ledgers.Entry;
 import java.time.Duration;
 import java.time.Instant;
 
-/** An election, a schedule, a lock and partitions, each of which writes through a guard, as the manual shows it. */
-record GuardedWork(Ledgers ledgers, Reporter reporter) {
+/**
+ * An election, a schedule, a lock and partitions, each of which writes through a guard, as the manual shows it.
+ *
+ * @param grace of early take-over, which zero turns off
+ */
+record GuardedWork(Ledgers ledgers, Reporter reporter, Duration grace) {
     private static final int WRITES_PER_LOCK = 4;
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -25,16 +29,21 @@ record GuardedWork(Ledgers ledgers, Reporter reporter) {
                 .name(scenario + "/leader")
                 .candidate(instance)
                 .ttl(Worker.TTL)
+                .earlyTakeOver(grace)
                 .join();
         election.runInEveryTerm(this::lead);
         election.schedule(Schedule.fixedRate(SECOND)).start(this::runSlot);
         PartitionedWorkload.of(store, scenario + "/parts", Ledgers.PARTITIONS)
                 .member(instance)
                 .ttl(Worker.TTL)
+                .earlyTakeOver(grace)
                 .rebalanceDelay(SECOND)
                 .join(this::own);
-        DistributedLock lock =
-                Election.on(store).name(scenario + "/lock").ttl(Worker.TTL).lock();
+        DistributedLock lock = Election.on(store)
+                .name(scenario + "/lock")
+                .ttl(Worker.TTL)
+                .earlyTakeOver(grace)
+                .lock();
         while (true) {
             try (LockHandle held = lock.acquire()) {
                 reporter.term(Ledgers.LOCK, held.term().token());

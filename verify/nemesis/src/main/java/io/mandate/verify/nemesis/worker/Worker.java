@@ -10,9 +10,13 @@ import javax.sql.DataSource;
 public final class Worker {
     public static final Duration TTL = Duration.ofSeconds(2);
 
+    /** What the Javadoc of early take-over advises. */
+    private static final Duration GRACE = Duration.ofMillis(150);
+
     /** The library that an instance uses. */
     public enum Library {
         MANDATE,
+        MANDATE_WITH_EARLY_TAKE_OVER,
         MANDATE_WITHOUT_GUARDS,
         CURATOR,
         SHEDLOCK,
@@ -31,7 +35,9 @@ public final class Worker {
         Reporter reporter = new Reporter(directory.resolve(name + Reporter.SUFFIX), name);
         UnguardedWork unguarded = new UnguardedWork(ledgers, reporter);
         switch (Library.valueOf(arguments[1])) {
-            case MANDATE -> new GuardedWork(ledgers, reporter).run(Stores.open(store), scenario, name);
+            case MANDATE -> new GuardedWork(ledgers, reporter, Duration.ZERO).run(Stores.open(store), scenario, name);
+            case MANDATE_WITH_EARLY_TAKE_OVER ->
+                new GuardedWork(ledgers, reporter, GRACE).run(Stores.open(store), scenario, name);
             case MANDATE_WITHOUT_GUARDS -> unguarded.underMandate(Stores.open(store), scenario);
             case CURATOR -> unguarded.underCurator(store, scenario);
             case SHEDLOCK -> unguarded.underShedLock(pool(store), scenario);

@@ -23,7 +23,7 @@ class LedgerJudgeTest {
     @TempDir
     Path directory;
 
-    private Result judge(Setup setup, String reports, String ledger) throws IOException {
+    private Result judge(Setup setup, String reports, String ledger, SeemingDeath... deaths) throws IOException {
         Testimony testimony = new Testimony();
         Stream.of(reports.split(",")).forEach(line -> testimony.add(line.split(" ")));
         List<Entry> entries = Stream.of(ledger.split(","))
@@ -31,7 +31,7 @@ class LedgerJudgeTest {
                 .map(words -> new Entry(words[0], Long.parseLong(words[1]), words[2]))
                 .toList();
         Result result = new Result();
-        new LedgerJudge("r", testimony, entries, result, new Journal(result, directory)).judge(setup);
+        new LedgerJudge("r", testimony, entries, result, new Journal(result, directory)).judge(setup, List.of(deaths));
         return result;
     }
 
@@ -55,6 +55,31 @@ class LedgerJudgeTest {
                         .map(finding -> finding.split(":", -1)[0])
                         .distinct())
                 .containsExactly(expected == null ? new String[0] : expected.split(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, 5, 20, 0", "b, 5, 20, 1", "a, 15, 20, 1", "a, -4000000000, -3000000000, 1"})
+    void anOverlapIsAllowedOnlyWhileItsHolderSeemsDead(String instance, long fromNanos, long toNanos, int findings)
+            throws IOException {
+        Result result = judge(
+                Setup.MANDATE_EARLY,
+                TWO_TERMS + ",valid r 1 12 13",
+                "a 1,b 2",
+                new SeemingDeath(instance, fromNanos, toNanos));
+
+        assertThat(result.findings()).hasSize(findings).allMatch(finding -> finding.startsWith("TWO_VALID_TERMS"));
+        assertThat(result.sum("overlaps")).isOne();
+    }
+
+    @Test
+    void anAllowedOverlapAllowsNoStaleWrite() throws IOException {
+        Result result = judge(
+                Setup.MANDATE_EARLY,
+                TWO_TERMS + ",valid r 1 12 13,call r 1 14 a2",
+                "a 1,b 2,a2 1",
+                new SeemingDeath("a", 5, 20));
+
+        assertThat(result.findings()).anyMatch(finding -> finding.startsWith("STALE_WRITE"));
     }
 
     @Test

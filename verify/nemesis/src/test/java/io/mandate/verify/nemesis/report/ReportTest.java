@@ -55,6 +55,19 @@ class ReportTest {
     }
 
     @Test
+    void runsWithEarlyTakeOverJudgeTheBuildAndCountOverlaps() throws IOException {
+        Files.createDirectory(docs.resolve("images"));
+        Result.once(
+                results.resolve("applications/mandate-early/seed-3"),
+                (result, directory) -> result.add("terms", 9).add("overlaps", 2).add("deposed", "RESET_STORE_SIDE"));
+
+        assertThat(Report.write(results, docs)).hasSize(1);
+        assertThat(docs.resolve("verification.md"))
+                .content()
+                .contains("| mandate-early | 1 | 0 | 0 | 9 | 2 |", "| mandate-early | `RESET_STORE_SIDE` | 0 | 1 |");
+    }
+
+    @Test
     void withoutResultsThePageIsLeftAlone() {
         assertThatThrownBy(() -> Report.write(results, docs)).hasMessageContaining("has no results");
         assertThat(docs).isEmptyDirectory();
