@@ -92,7 +92,7 @@ public record ProcessMarks(String own, Set<String> ended) {
         }
     }
 
-    /** Whoever can write there can have a living leader's lease revoked. */
+    /** A user who can write there could have a living leader's lease revoked. */
     private static Path privateDirectory(String parent, int user) throws IOException {
         Path directory = Path.of(parent, "mandate-processes-" + user);
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PRIVATE));
