@@ -8,6 +8,7 @@ import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The invariants are checked against the content of the store at each event that could violate them:
  *
  * <ul>
- *   <li>E1: no two terms have the same token, and the key of a new term is the first in the election's queue.
+ *   <li>E1: tokens grow, no two terms have the same, and the key of a new term is the first in the election's queue.
  *   <li>E2: the guard of the resource accepts tokens in order, loses no write and applies each operation once: see
  *       {@link GuardedWrites}.
  *   <li>E3: while a term has time left, its key is in the store, unless an operator deleted it.
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>E9: no two terms of an election are valid at one instant: see {@link TermWitness}.
  *   <li>Exception: see {@link Violations}.
  * </ul>
+ *
+ * <p>With {@link EarlyTakeOvers}, a holder that may be deposed need not have its key (E1, E3, E7), and its overlaps
+ * (E9) are counted.
  */
 public final class ElectionSimulation {
     static final long MILLI = 1_000_000;
@@ -49,6 +53,9 @@ public final class ElectionSimulation {
     private static final Duration FAULTY = Duration.ofSeconds(10);
     /** At most: few violations are found without faults, so this phase ends when some host must have led twice. */
     private static final Duration HEALED = Duration.ofSeconds(60);
+
+    /** Longer than any pause or cut-off, and the timeout of a request after it. */
+    private static final Duration SETTLING = Duration.ofSeconds(6);
 
     private static final Duration LEAVING = Duration.ofSeconds(30);
 
@@ -69,6 +76,7 @@ public final class ElectionSimulation {
     private final Preemptions preemptions;
     private final TermWitness witness;
     private final GuardedWrites writes;
+    private final EarlyTakeOvers takeOvers;
     /**
      * A machine that is suspended while its wall clock is set back by the same time can notice neither. No invariant
      * covers both, so a seed has one or the other.
@@ -76,6 +84,7 @@ public final class ElectionSimulation {
     private final boolean suspends;
 
     private boolean faulty = true;
+    private int processes;
     private long acts;
 
     /** @param seed determines all events */
@@ -90,11 +99,21 @@ public final class ElectionSimulation {
 
     /** @param trace receives a line for each event */
     ElectionSimulation(long seed, SimulatedLeases.Kind leases, PlantedElectionFault planted, Consumer<String> trace) {
+        this(seed, leases, EarlyTakeOvers.Setting.OFF, planted, trace);
+    }
+
+    ElectionSimulation(
+            long seed,
+            SimulatedLeases.Kind leases,
+            EarlyTakeOvers.Setting early,
+            PlantedElectionFault planted,
+            Consumer<String> trace) {
         this.random = new SplittableRandom(seed);
         this.planted = planted;
         this.trace = new Trace(time, trace);
         this.suspends = random.nextBoolean();
         this.store = new SimulatedStore(time, random.nextLong());
+        this.takeOvers = new EarlyTakeOvers(early, seed, store, time, this.trace);
         this.leases = leases.in(store, time, planted);
         this.writes = new GuardedWrites(time, random.split(), CHECKS_PER_WRITE, planted.guard(), this::violated);
         this.elections =
@@ -103,7 +122,7 @@ public final class ElectionSimulation {
         Preemptions.Clocks clocks = suspends ? Preemptions.Clocks.SUSPENDED : Preemptions.Clocks.SET_BACK;
         this.preemptions =
                 new Preemptions(random.split(), this.trace, TTL, clocks, leases == SimulatedLeases.Kind.STORE);
-        this.witness = new TermWitness(violations, preemptions, this::isDeletedByOperator);
+        this.witness = new TermWitness(violations, preemptions, this::isDeletedByOperator, takeOvers);
     }
 
     /** Each costs as much as the first, so most seeds have few. */
@@ -129,7 +148,12 @@ public final class ElectionSimulation {
         try (writes) {
             violations.watch(this::simulate);
         }
-        Outcome outcome = new Outcome(violations.all(), witness.terms(), preemptions.pauses(), preemptions.jumps());
+        Outcome outcome = new Outcome(
+                violations.all(),
+                witness.terms(),
+                preemptions.pauses(),
+                preemptions.jumps(),
+                takeOvers.counts(writes.counts()));
         return new Result(outcome, acts, writes.counts());
     }
 
@@ -139,22 +163,33 @@ public final class ElectionSimulation {
         store.faults(faults);
         int count = random.nextInt(2, 5);
         for (int i = 0; i < count; i++) {
-            double rate = random.nextDouble(1 - DRIFT_BOUND, 1 + DRIFT_BOUND);
-            VirtualScheduler process = new VirtualScheduler(time, "host-" + i, rate);
-            SimulatedHost host = new SimulatedHost(this, process, random.split());
-            hosts.add(host);
-            trace.event(host, "starts, clock rate %.3f", rate);
-            time.after(nanosUpTo(2_000), host::join);
+            startHost();
         }
         time.after(nanosUpTo(1_000), this::injectFault);
+        if (takeOvers.isOn()) {
+            time.after(1_500 * MILLI, this::injectConnectionFault);
+        }
         preemptions.enable(random.nextInt(4) > 0);
         time.runFor(FAULTY);
         trace.event("all", "no more faults");
         faulty = false;
         preemptions.enable(false);
         store.faults(StoreFaults.NONE);
+        if (takeOvers.isOn()) {
+            time.runFor(SETTLING);
+            hosts.forEach(host -> takeOvers.resetHarmlessly(host.process()));
+        }
         awaitLeaders();
         leave();
+    }
+
+    private void startHost() {
+        double rate = random.nextDouble(1 - DRIFT_BOUND, 1 + DRIFT_BOUND);
+        VirtualScheduler process = new VirtualScheduler(time, "host-" + processes++, rate);
+        SimulatedHost host = new SimulatedHost(this, process, random.split());
+        hosts.add(host);
+        trace.event(host, "starts, clock rate %.3f", rate);
+        time.after(nanosUpTo(2_000), host::join);
     }
 
     private void awaitLeaders() {
@@ -246,6 +281,25 @@ public final class ElectionSimulation {
         time.after(nanosUpTo(1_200), this::injectFault);
     }
 
+    private void injectConnectionFault() {
+        if (faulty) {
+            SimulatedHost host = hosts.get(random.nextInt(hosts.size()));
+            takeOvers.injectFault(host.process(), () -> killAndReplace(host));
+            time.after(nanosUpTo(1_200), this::injectConnectionFault);
+        }
+    }
+
+    private void killAndReplace(SimulatedHost host) {
+        // The rest of a task that is stopped would run after the death.
+        if (!preemptions.holds(host.process())) {
+            trace.event(host, "FAULT: killed");
+            host.process().kill();
+            takeOvers.killed(host.process());
+            hosts.remove(host);
+            startHost();
+        }
+    }
+
     private void revoke() {
         List<Entry> entries = entries();
         if (!entries.isEmpty() && random.nextInt(3) == 0) {
@@ -303,6 +357,10 @@ public final class ElectionSimulation {
         return elections;
     }
 
+    EarlyTakeOvers takeOvers() {
+        return takeOvers;
+    }
+
     Preemptions preemptions() {
         return preemptions;
     }
@@ -338,7 +396,12 @@ public final class ElectionSimulation {
                 .findFirst()
                 .map(entry -> entry.creation() == token)
                 .orElse(false);
-        if (witness.began(host, term) && !first && !isDeletedByOperator(term)) {
+        if (!witness.began(host, term) || isDeletedByOperator(term)) {
+            return;
+        }
+        if (first && token < Collections.max(tokens(term.election()))) {
+            violated("E1: " + term + " begins after a term with a larger token");
+        } else if (!first && !takeOvers.mayBeDeposed(host)) {
             violated("E1: " + term + " begins, but its key is not the first in the queue");
         }
     }
@@ -351,7 +414,7 @@ public final class ElectionSimulation {
      */
     void acts(VirtualScheduler host, Term term, long askedNanos) {
         acts++;
-        if (askedNanos == time.nanos() || witness.isValid(host, term)) {
+        if ((askedNanos == time.nanos() || witness.isValid(host, term)) && !takeOvers.mayBeDeposed(host)) {
             witness.foundValid(term);
             boolean there =
                     leases.entries(term.election() + "/").stream().anyMatch(entry -> entry.creation() == term.token());

@@ -107,11 +107,14 @@ final class GuardedWrites implements AutoCloseable {
      * @param refused writes that a guard refused because a later leader had written
      * @param overtaking writes that began and ended within another one
      * @param deaths writes in which the process died
+     * @param stale entries that a resource accepted after one with a larger token
      */
-    record Counts(Kind kind, long written, long refused, long overtaking, long deaths) {}
+    record Counts(Kind kind, long written, long refused, long overtaking, long deaths, long stale) {}
 
     Counts counts() {
-        return new Counts(kind, written, refused, overtaking, deaths);
+        long stale =
+                sites.values().stream().mapToLong(site -> site.staleEntries).sum();
+        return new Counts(kind, written, refused, overtaking, deaths, stale);
     }
 
     /** Called when a process has found time left in its term: in some cases it sends a write. */
@@ -195,6 +198,7 @@ final class GuardedWrites implements AutoCloseable {
         private List<GuardedLedger.Entry> seen = List.of();
         private long largestToken;
         private int operations;
+        private int staleEntries;
 
         Site(String resource) {
             this.resource = resource;
@@ -264,8 +268,10 @@ final class GuardedWrites implements AutoCloseable {
             }
             Set<String> done = new HashSet<>();
             long largest = 0;
+            staleEntries = 0;
             for (GuardedLedger.Entry entry : now) {
                 if (entry.token() < largest) {
+                    staleEntries++;
                     violated(entry + " was accepted after token " + largest);
                 }
                 largest = Math.max(largest, entry.token());

@@ -10,8 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param terms terms that began
  * @param pauses pauses in the middle of a task
  * @param jumps jumps of a clock in the middle of a task
+ * @param counts what else this kind of simulation counts, in the order of printing
  */
-record Outcome(Map<String, String> violations, long terms, long pauses, long jumps) {
+record Outcome(Map<String, String> violations, long terms, long pauses, long jumps, Map<String, Long> counts) {
+    Outcome(Map<String, String> violations, long terms, long pauses, long jumps) {
+        this(violations, terms, pauses, jumps, Map.of());
+    }
+
     /** The first violated invariant, and when; null for none. */
     @Nullable
     String violation() {

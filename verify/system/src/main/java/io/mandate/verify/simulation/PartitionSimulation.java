@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>Movement: a restart of all members, one after another, moves no partition more than twice if the members are
  *       equal and nothing else has happened to them.
  * </ul>
+ *
+ * <p>With {@link EarlyTakeOvers}, an owner that may be deposed need not have its key (P1) or have drained (P3), and its
+ * overlaps (E9) are counted.
  */
 public final class PartitionSimulation {
     static final String WORKLOAD = "orders";
@@ -95,6 +98,7 @@ public final class PartitionSimulation {
     private final Set<Long> tokens = new HashSet<>();
     private final long[] largestTokens;
     private final GuardedWrites writes;
+    private final EarlyTakeOvers takeOvers;
     private final Violations violations;
     private final Preemptions preemptions;
     private final TermWitness terms;
@@ -113,10 +117,16 @@ public final class PartitionSimulation {
 
     /** @param trace receives a line for each event */
     PartitionSimulation(long seed, PlantedPartitionFault planted, Consumer<String> trace) {
+        this(seed, EarlyTakeOvers.Setting.OFF, planted, trace);
+    }
+
+    PartitionSimulation(
+            long seed, EarlyTakeOvers.Setting early, PlantedPartitionFault planted, Consumer<String> trace) {
         this.random = new SplittableRandom(seed);
         this.planted = planted;
         this.trace = new Trace(time, trace);
         this.store = new SimulatedStore(time, random.nextLong());
+        this.takeOvers = new EarlyTakeOvers(early, seed, store, time, this.trace);
         this.large = random.nextInt(SEEDS_PER_LARGE) == 0;
         this.partitions = random.nextInt(1, large ? 41 : 13);
         this.largestTokens = new long[partitions];
@@ -124,7 +134,7 @@ public final class PartitionSimulation {
         this.violations = new Violations(this.trace);
         Preemptions.Clocks clocks = random.nextBoolean() ? Preemptions.Clocks.SUSPENDED : Preemptions.Clocks.FORWARD;
         this.preemptions = new Preemptions(random.split(), this.trace, TTL, clocks, true);
-        this.terms = new TermWitness(violations, preemptions, term -> false);
+        this.terms = new TermWitness(violations, preemptions, term -> false, takeOvers);
         this.equalMembers = random.nextInt(8) == 0;
         VirtualScheduler console = new VirtualScheduler(time, "operator");
         this.witness = new PlanWitness(store, store.client(console), partitions);
@@ -164,7 +174,12 @@ public final class PartitionSimulation {
         }
         fired.merge("work that failed", worksThatFailed, Long::sum);
         return new Result(
-                new Outcome(violations.all(), tokens.size(), preemptions.pauses(), preemptions.jumps()),
+                new Outcome(
+                        violations.all(),
+                        tokens.size(),
+                        preemptions.pauses(),
+                        preemptions.jumps(),
+                        takeOvers.counts(writes.counts())),
                 witness.plans(),
                 witness.moves(),
                 acts,
@@ -190,6 +205,9 @@ public final class PartitionSimulation {
         trace.event("store", "%s", faults);
         store.faults(faults);
         time.after(1_000 * MILLI, this::injectFault);
+        if (takeOvers.isOn()) {
+            time.after(1_500 * MILLI, this::injectConnectionFault);
+        }
         preemptions.enable(random.nextInt(4) > 0);
         pass(FAULTY, () -> false);
         heal();
@@ -403,6 +421,18 @@ public final class PartitionSimulation {
         }
     }
 
+    private void injectConnectionFault() {
+        List<SimulatedMember> living = living();
+        if (!calm && !living.isEmpty()) {
+            SimulatedMember member = living.get(random.nextInt(living.size()));
+            takeOvers.injectFault(member.process(), () -> {
+                kill(member);
+                joinOrReturn(member);
+            });
+            time.after(nanosUpTo(1_200), this::injectConnectionFault);
+        }
+    }
+
     private void kill(SimulatedMember member) {
         // The rest of a task that is stopped would run after the death.
         if (!member.hasLeft() && !preemptions.holds(member.process()) && living().size() > 1) {
@@ -480,6 +510,10 @@ public final class PartitionSimulation {
         return store;
     }
 
+    EarlyTakeOvers takeOvers() {
+        return takeOvers;
+    }
+
     Preemptions preemptions() {
         return preemptions;
     }
@@ -507,7 +541,7 @@ public final class PartitionSimulation {
         if (!tokens.add(token)) {
             violated("P1: a second term has the token of " + work);
         }
-        if (!terms.began(work.member().process(), work.term)) {
+        if (!terms.began(work.member().process(), work.term) || isDeposed(work)) {
             return;
         }
         if (token < largestTokens[work.partition]) {
@@ -516,7 +550,7 @@ public final class PartitionSimulation {
         largestTokens[work.partition] = token;
         for (SimulatedMember member : members) {
             SimulatedMember.Work other = member.works.get(work.partition);
-            if (other != null && !member.isDead()) {
+            if (other != null && !member.isDead() && !isDeposed(other)) {
                 // The reason why a term ended is reported a little later.
                 time.after(100 * MILLI, () -> requireLost(work, other));
             }
@@ -533,7 +567,7 @@ public final class PartitionSimulation {
     /** As {@link ElectionSimulation#acts}. */
     void acts(SimulatedMember.Work work, long askedNanos) {
         acts++;
-        if (askedNanos == time.nanos() || terms.isValid(work.member().process(), work.term)) {
+        if ((askedNanos == time.nanos() || terms.isValid(work.member().process(), work.term)) && !isDeposed(work)) {
             terms.foundValid(work.term);
             requireFirst(work);
         }
@@ -542,13 +576,20 @@ public final class PartitionSimulation {
         }
     }
 
-    private void requireFirst(SimulatedMember.Work work) {
+    private boolean isDeposed(SimulatedMember.Work work) {
+        return takeOvers.mayBeDeposed(work.member().process()) && !isFirst(work);
+    }
+
+    private boolean isFirst(SimulatedMember.Work work) {
         long token = work.term.token();
-        boolean first = store.entries(candidates(work.partition)).stream()
+        return store.entries(candidates(work.partition)).stream()
                 .findFirst()
                 .map(entry -> entry.creation() == token)
                 .orElse(false);
-        if (!first) {
+    }
+
+    private void requireFirst(SimulatedMember.Work work) {
+        if (!isFirst(work)) {
             violated("P1: " + work + " has time left, but its key is not the first in the queue");
         }
     }

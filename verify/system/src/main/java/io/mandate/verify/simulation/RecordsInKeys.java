@@ -2,11 +2,13 @@ package io.mandate.verify.simulation;
 
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Uses a simulated store as one without leases: each record is a key. So records suffer the same faults. */
@@ -60,6 +62,20 @@ final class RecordsInKeys implements CasStore {
                 .thenApply(swap -> swap instanceof CasResult.Written written
                         ? Optional.of("" + written.entry().version())
                         : Optional.empty());
+    }
+
+    @Override
+    public LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
+        return keys instanceof BindingClient client
+                ? client.keepConnection(listener)
+                : CasStore.super.keepConnection(ttlMillis, listener);
+    }
+
+    @Override
+    public CompletionStage<Set<String>> closedAmong(Set<String> connections) {
+        return keys instanceof BindingClient client
+                ? client.closedAmong(connections)
+                : CasStore.super.closedAmong(connections);
     }
 
     @Override

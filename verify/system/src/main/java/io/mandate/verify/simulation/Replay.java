@@ -50,7 +50,7 @@ public final class Replay {
                 default ->
                     SeededKind.named(simulation)
                             .orElseThrow(() -> new IllegalArgumentException("there is no simulation '" + simulation
-                                    + "': use election, emulated, locks, schedules, partitions, load, raft or store"))
+                                    + "': use raft, store, or one of " + List.of(SeededKind.values())))
                             .run(seed, fault, out::println)
                             .violation();
             };

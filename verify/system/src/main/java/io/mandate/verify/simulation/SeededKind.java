@@ -12,7 +12,10 @@ enum SeededKind {
     LOCKS,
     SCHEDULES,
     PARTITIONS,
-    LOAD;
+    LOAD,
+    EARLY_ELECTION,
+    EARLY_EMULATED,
+    EARLY_PARTITIONS;
 
     static Optional<SeededKind> named(String name) {
         return Arrays.stream(values())
@@ -28,10 +31,10 @@ enum SeededKind {
      */
     Outcome run(long seed, String fault, Consumer<String> trace) {
         return switch (this) {
-            case ELECTION -> election(seed, SimulatedLeases.Kind.STORE, fault, trace);
-            case EMULATED -> election(seed, SimulatedLeases.Kind.HOSTS, fault, trace);
-            case PARTITIONS ->
-                new PartitionSimulation(seed, fault(PlantedPartitionFault.class, fault), trace)
+            case ELECTION, EARLY_ELECTION -> election(seed, SimulatedLeases.Kind.STORE, fault, trace);
+            case EMULATED, EARLY_EMULATED -> election(seed, SimulatedLeases.Kind.HOSTS, fault, trace);
+            case PARTITIONS, EARLY_PARTITIONS ->
+                new PartitionSimulation(seed, earlyTakeOver(), fault(PlantedPartitionFault.class, fault), trace)
                         .run()
                         .outcome();
             case LOCKS -> {
@@ -49,8 +52,15 @@ enum SeededKind {
         };
     }
 
-    private static Outcome election(long seed, SimulatedLeases.Kind leases, String fault, Consumer<String> trace) {
-        return new ElectionSimulation(seed, leases, fault(PlantedElectionFault.class, fault), trace)
+    private EarlyTakeOvers.Setting earlyTakeOver() {
+        return switch (this) {
+            case EARLY_ELECTION, EARLY_EMULATED, EARLY_PARTITIONS -> EarlyTakeOvers.Setting.ON;
+            default -> EarlyTakeOvers.Setting.OFF;
+        };
+    }
+
+    private Outcome election(long seed, SimulatedLeases.Kind leases, String fault, Consumer<String> trace) {
+        return new ElectionSimulation(seed, leases, earlyTakeOver(), fault(PlantedElectionFault.class, fault), trace)
                 .run()
                 .outcome();
     }
@@ -71,6 +81,6 @@ enum SeededKind {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -55,6 +55,7 @@ final class SimulatedCandidate implements TermListener {
                 .name(name)
                 .candidate(process.toString())
                 .ttl(ElectionSimulation.TTL)
+                .earlyTakeOver(simulation.takeOvers().grace(process))
                 .driftBound(ElectionSimulation.DRIFT_BOUND)
                 .priority(random.nextInt(4) == 0 ? random.nextInt(3) : 0)
                 .historyLength(simulation.historyLength(name))

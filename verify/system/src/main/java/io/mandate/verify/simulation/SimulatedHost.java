@@ -16,7 +16,12 @@ final class SimulatedHost {
         this.process = process;
         this.connection = simulation.store().client(process);
         double driftBound = ElectionSimulation.DRIFT_BOUND;
-        LeaseStore client = simulation.leases().client(connection, process, driftBound, random.nextLong());
+        LeaseStore client = simulation
+                .takeOvers()
+                .client(
+                        process,
+                        connection,
+                        kept -> simulation.leases().client(kept, process, driftBound, random.nextLong()));
         LeaseStore requests =
                 simulation.preemptions().of(process, simulation.trace().requests(process, client), driftBound);
         LeaseStore store = switch (simulation.planted()) {

@@ -72,7 +72,8 @@ final class SimulatedMember implements PartitionTask {
         this.process = process;
         this.random = random;
         this.connection = simulation.store().client(process);
-        LeaseStore requests = simulation.trace().requests(process, connection);
+        LeaseStore client = simulation.takeOvers().client(process, connection, kept -> kept);
+        LeaseStore requests = simulation.trace().requests(process, client);
         this.store = new PartitionConnection(
                 simulation.preemptions().of(process, requests, SessionOptions.DRIFT_BOUND_DEFAULT), simulation);
         this.threads = new VirtualExecutor(process, 2 * MILLI, random);
@@ -82,6 +83,7 @@ final class SimulatedMember implements PartitionTask {
                 .capacity(traits.capacity())
                 .zone(traits.zone())
                 .ttl(PartitionSimulation.TTL)
+                .earlyTakeOver(simulation.takeOvers().grace(process))
                 .rebalanceDelay(PartitionSimulation.REBALANCE_DELAY)
                 .drainTimeout(PartitionSimulation.DRAIN)
                 .historyLength(0)
@@ -129,6 +131,7 @@ final class SimulatedMember implements PartitionTask {
         simulation.trace().event(this, "FAULT: killed");
         dead = true;
         process.kill();
+        simulation.takeOvers().killed(process);
     }
 
     void leave() {

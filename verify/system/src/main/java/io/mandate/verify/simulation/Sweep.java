@@ -4,8 +4,10 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.slf4j.LoggerFactory;
 
 /** Runs a range of seeds on one thread and prints totals: the main class of {@code ./dev seeds}. */
@@ -72,12 +74,14 @@ public final class Sweep {
         long terms = 0;
         long pauses = 0;
         long jumps = 0;
+        Map<String, Long> counts = new LinkedHashMap<>();
         for (long i = 0; i < seeds; i++) {
             long seed = first + i;
             Outcome outcome = kind.run(seed, fault, Trace.OFF);
             terms += outcome.terms();
             pauses += outcome.pauses();
             jumps += outcome.jumps();
+            outcome.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
             findings.add(seed, outcome.violations());
         }
         out.printf(
@@ -92,6 +96,7 @@ public final class Sweep {
                 jumps,
                 findings.violatedSeeds(),
                 (cpuNanos() - beginNanos) / 1e9);
+        counts.forEach((what, count) -> out.printf(Locale.ROOT, "  %,11d %s%n", count, what));
         findings.print(kind, fault, out);
         return findings.violatedSeeds() == 0;
     }

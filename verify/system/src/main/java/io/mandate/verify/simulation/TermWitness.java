@@ -16,11 +16,21 @@ import java.util.function.Predicate;
  * also those of paused processes, and to see that no term is found valid again after a later one was.
  */
 final class TermWitness {
+    /** The exception that early take-over makes. */
+    interface Deposals {
+        /** Whether the terms of a process may have successors now, although they are valid. */
+        boolean mayBeDeposed(VirtualScheduler holder);
+
+        /** A term of such a process is valid together with a later one. */
+        default void deposed(VirtualScheduler holder) {}
+    }
+
     private record Held(VirtualScheduler process, Term term) {}
 
     private final Violations violations;
     private final Preemptions preemptions;
     private final Predicate<Term> takenByOperator;
+    private final Deposals deposals;
     /** The terms of each election that were valid when the last one began, which is at the end. */
     private final Map<String, List<Held>> valid = new HashMap<>();
 
@@ -30,6 +40,11 @@ final class TermWitness {
      * @param takenByOperator whether an operator has deleted the key of a term, which its holder cannot know at once
      */
     TermWitness(Violations violations, Preemptions preemptions, Predicate<Term> takenByOperator) {
+        this(violations, preemptions, takenByOperator, holder -> false);
+    }
+
+    TermWitness(Violations violations, Preemptions preemptions, Predicate<Term> takenByOperator, Deposals deposals) {
+        this.deposals = deposals;
         this.violations = violations;
         this.preemptions = preemptions;
         this.takenByOperator = takenByOperator;
@@ -60,6 +75,12 @@ final class TermWitness {
             List<Held> others = valid.computeIfAbsent(term.election(), election -> new ArrayList<>());
             others.removeIf(other -> takenByOperator.test(other.term) || !isValid(other.process, other.term));
             for (Held other : others) {
+                // A deposed holder may be handed its term after the next one has begun.
+                VirtualScheduler earlier = other.term.token() < term.token() ? other.process : process;
+                if (deposals.mayBeDeposed(earlier)) {
+                    deposals.deposed(earlier);
+                    continue;
+                }
                 long millis = preemptions.without(other.term::remaining).toMillis();
                 violations.add("E9: " + term + " is valid while " + other.term + " has " + millis + " ms left");
             }

@@ -32,7 +32,21 @@ public enum PlantedLibraryMistake {
             ScheduleSimulation.class, "internal.driver.ScheduledRun", "isStuck", Mistakes.AlwaysFalse.class, "J2"),
     /** A term is released while a run is being claimed or recorded. */
     HAND_OVER_CUTS_OFF_A_RUN(
-            ScheduleSimulation.class, "internal.driver.JobLeader", "isBusy", Mistakes.AlwaysFalse.class, "J5");
+            ScheduleSimulation.class, "internal.driver.JobLeader", "isBusy", Mistakes.AlwaysFalse.class, "J5"),
+    /** An observer ends a lease as soon as it has seen its connection closed twice. */
+    NO_GRACE(
+            EarlyTakeOverSimulationTest.Emulated.class,
+            "store.records.LeaseRecord$Connection",
+            "graceMillis",
+            Zero.class,
+            "E3"),
+    /** A holder whose connection was reset waits for its next regular renewal. */
+    NO_RENEWAL_AFTER_A_RESET(
+            EarlyTakeOverSimulationTest.Emulated.class,
+            "internal.driver.EarlyTakeOver",
+            "renewNow",
+            Mistakes.Nothing.class,
+            "E3");
 
     final String violated;
     private final Class<?> simulation;
@@ -50,6 +64,16 @@ public enum PlantedLibraryMistake {
 
     MutatedSimulation simulation() {
         return new MutatedSimulation(simulation, type, method, advice);
+    }
+
+    static final class Zero {
+        private Zero() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // it is the result of the method
+        static void returned(@Advice.Return(readOnly = false) long millis) {
+            millis = 0;
+        }
     }
 
     static final class Unbounded {

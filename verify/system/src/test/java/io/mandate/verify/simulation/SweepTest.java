@@ -24,6 +24,7 @@ class SweepTest {
     void eachKindHasALineOfTotals() {
         assertThat(sweep("all 7 2")).isEqualTo(Replay.HELD);
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
+                .filteredOn(line -> !line.startsWith(" "))
                 .hasSize(SeededKind.values().length)
                 .allMatch(line -> line.contains(": 2 seeds from 7, ") && line.contains(" 0 seeds violated"));
     }
