@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Two keepers over a modelled replicated log, driven by one seed: the leader changes (the old one is notified late or
  * not for a while), loops are suspended, proofs and messages are delayed, outcomes are lost. Invariants are checked at
  * each step; see {@link #failIf}.
+ *
+ * <p>Every second lease is bound to its connection. Renewals and reports of closed connections arrive late and in any
+ * order, also at the next leader. Such a lease ends before its TTL only as {@link BoundHolder#mayEndEarly} allows (L5).
  */
 final class LeaseSimulation {
     /** Faults planted in the model, which the invariants must detect. */
@@ -28,7 +31,9 @@ final class LeaseSimulation {
         PROOF_IS_ASSUMED,
         STALE_LEADER_EXPIRES,
         SUSPENSION_IS_NOT_NOTICED,
-        PROMOTION_KEEPS_OLD_DEADLINES
+        PROMOTION_KEEPS_OLD_DEADLINES,
+        ANY_CLOSED_CONNECTION_COUNTS,
+        GRACE_IS_SKIPPED
     }
 
     static final class Violation extends RuntimeException {
@@ -77,9 +82,13 @@ final class LeaseSimulation {
         }
     }
 
-    private static final class SimulatedClient {
+    private final class SimulatedClient {
         final long leaseId;
         final long ttlNanos;
+        final @Nullable BoundHolder bound;
+
+        /** When its expiry was last proposed after a grace, which voids the renewals that were sent before. */
+        long deposedNanos = -1;
 
         /** No observer may see the lease expired before this time. */
         long safeUntilNanos;
@@ -89,6 +98,7 @@ final class LeaseSimulation {
         SimulatedClient(long leaseId, long ttlNanos) {
             this.leaseId = leaseId;
             this.ttlNanos = ttlNanos;
+            this.bound = leaseId % 2 == 0 ? null : new BoundHolder(leaseId, 20 + random.nextInt(70), () -> term);
         }
     }
 
@@ -99,6 +109,9 @@ final class LeaseSimulation {
     /** Proposals with an unknown outcome that are committed later. */
     private final List<Request> lateCommits = new ArrayList<>();
 
+    /** Renewals and reports that a node has yet to pass on. */
+    private final List<Runnable> heldUp = new ArrayList<>();
+
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Map<Long, SimulatedClient> clients = new HashMap<>();
     private long nowNanos = 1_000;
@@ -108,6 +121,7 @@ final class LeaseSimulation {
     private @Nullable Violation found;
     int acknowledged;
     int expired;
+    int expiredEarly;
     int unknownOutcomes;
 
     LeaseSimulation(long seed, Mutant mutant) {
@@ -154,6 +168,36 @@ final class LeaseSimulation {
             append(term, Request.of(new Command.LeaseGrant(++lastLeaseId, 100 + random.nextInt(900))));
         } else if (choice < 120) {
             renewRandomLeases();
+        } else if (choice < 140) {
+            clients.values().forEach(client -> maybeReset(client, node));
+        } else if (choice < 220 && !heldUp.isEmpty()) {
+            heldUp.remove(random.nextInt(heldUp.size())).run();
+        }
+    }
+
+    /** Resets the holder's side of a connection, the store's side, or both. */
+    private void maybeReset(SimulatedClient client, SimulatedNode node) {
+        BoundHolder bound = client.bound;
+        if (bound == null || client.endedNanos >= 0 || random.nextBoolean()) {
+            return;
+        }
+        int closed = bound.present();
+        if (random.nextBoolean()) {
+            heldUp.add(() -> bound.renew(node.keeper, closed));
+        }
+        int sides = random.nextInt(4);
+        if (sides != 0) {
+            heldUp.add(() -> {
+                bound.reportedClosed(closed, nowNanos);
+                node.keeper.disconnected(
+                        client.leaseId,
+                        mutant == Mutant.ANY_CLOSED_CONNECTION_COUNTS ? bound.present() : closed,
+                        mutant == Mutant.GRACE_IS_SKIPPED ? 1 : bound.graceMillis);
+            });
+        }
+        if (sides != 1) {
+            bound.reconnect();
+            renew(client, nodes.get(random.nextInt(2)));
         }
     }
 
@@ -172,7 +216,10 @@ final class LeaseSimulation {
 
     private void renew(SimulatedClient client, SimulatedNode node) {
         long sentNanos = nowNanos;
-        node.keeper.renew(client.leaseId).whenComplete((time, failure) -> {
+        BoundHolder bound = client.bound;
+        CompletableFuture<LeaseTime> answer =
+                bound == null ? node.keeper.renew(client.leaseId) : bound.renew(node.keeper, bound.present());
+        answer.whenComplete((time, failure) -> {
             if (failure != null || time.isNotFound()) {
                 return;
             }
@@ -194,6 +241,9 @@ final class LeaseSimulation {
                 nodes.stream().allMatch(each -> each.provenStartNanos < sentNanos),
                 "L2",
                 "acknowledged without a proof that started after it was sent");
+        if (sentNanos <= client.deposedNanos) {
+            return;
+        }
         failIf(
                 client.endedNanos >= 0 && client.endedNanos < safeUntilNanos,
                 "L1",
@@ -319,32 +369,53 @@ final class LeaseSimulation {
             node.proofs.add(new PendingProof(proof, nowNanos));
         }
         for (var proposal = node.replica.proposals.poll(); proposal != null; proposal = node.replica.proposals.poll()) {
+            if (!(proposal.request().command() instanceof Command.LeaseExpire)) {
+                // These leases are too short for a checkpoint to say anything about them.
+                proposal.outcome().completeExceptionally(new ReplicationException(Kind.NO_LEADER, "not sent"));
+                continue;
+            }
             proposal.expiry().expiries().forEach(expiry -> checkExpiry(node, expiry));
             commitOrDrop(node, proposal);
         }
     }
 
     private void checkExpiry(SimulatedNode node, Command.Expiry expiry) {
-        if (!node.proposed.add(expiry)) {
-            return; // a retry
-        }
         SimulatedClient client = clients.get(expiry.leaseId());
         if (client == null) {
             throw new AssertionError("expiry of an unknown lease");
         }
-        failIf(
-                nowNanos < node.gainedNanos + client.ttlNanos,
-                "L4",
-                "expired " + (nowNanos - node.gainedNanos) / MILLI + " ms after promotion");
-        long renewedNanos = node.renewedNanos.getOrDefault(expiry.leaseId(), 0L);
-        failIf(
-                node.runningNanos - renewedNanos + STEP_NANOS < client.ttlNanos,
-                "L3-suspension",
-                "the time of a suspension was counted");
+        boolean afterGrace = client.bound != null && client.bound.mayEndEarly(node.believedTerm, nowNanos);
+        if (afterGrace) {
+            expiredEarly += nowNanos < client.safeUntilNanos ? 1 : 0;
+            client.deposedNanos = nowNanos;
+            client.safeUntilNanos = 0;
+        }
+        if (!node.proposed.add(expiry)) {
+            return; // a retry
+        }
+        if (!afterGrace) {
+            checkTtlIsOver(node, client);
+        }
         failIf(
                 node.resumedNanos >= 0 && node.provenStartNanos < node.resumedNanos,
                 "L3",
                 "no proof of leadership since it resumed");
+    }
+
+    private void checkTtlIsOver(SimulatedNode node, SimulatedClient client) {
+        failIf(
+                client.bound != null && node.believedTerm == term && nowNanos < client.safeUntilNanos,
+                "L5",
+                "lease " + client.leaseId + " expired before its TTL and its grace");
+        failIf(
+                nowNanos < node.gainedNanos + client.ttlNanos,
+                "L4",
+                "expired " + (nowNanos - node.gainedNanos) / MILLI + " ms after promotion");
+        long renewedNanos = node.renewedNanos.getOrDefault(client.leaseId, 0L);
+        failIf(
+                node.runningNanos - renewedNanos + STEP_NANOS < client.ttlNanos,
+                "L3-suspension",
+                "the time of a suspension was counted");
     }
 
     private void commitOrDrop(SimulatedNode node, FakeReplica.HeldProposal proposal) {

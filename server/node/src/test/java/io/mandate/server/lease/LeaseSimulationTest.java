@@ -31,6 +31,7 @@ class LeaseSimulationTest {
     private static void checkInvariants(long firstSeed, long seeds) {
         long acknowledged = 0;
         long expired = 0;
+        long early = 0;
         long unknown = 0;
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
             LeaseSimulation simulation = new LeaseSimulation(seed, Mutant.NONE);
@@ -41,13 +42,15 @@ class LeaseSimulationTest {
             }
             acknowledged += simulation.acknowledged;
             expired += simulation.expired;
+            early += simulation.expiredEarly;
             unknown += simulation.unknownOutcomes;
         }
         System.out.printf(
-                "lease simulation seeds=%d..%d acknowledged=%d expired=%d unknown=%d%n",
-                firstSeed, firstSeed + seeds - 1, acknowledged, expired, unknown);
+                "lease simulation seeds=%d..%d acknowledged=%d expired=%d early=%d unknown=%d%n",
+                firstSeed, firstSeed + seeds - 1, acknowledged, expired, early, unknown);
         assertThat(acknowledged).isGreaterThan(seeds * 20);
         assertThat(expired).isGreaterThan(seeds * 3);
+        assertThat(early).isGreaterThan(seeds / 2);
         assertThat(unknown).isGreaterThan(seeds);
     }
 
@@ -56,7 +59,9 @@ class LeaseSimulationTest {
         "PROOF_IS_ASSUMED, L2",
         "STALE_LEADER_EXPIRES, L1",
         "SUSPENSION_IS_NOT_NOTICED, L3-suspension",
-        "PROMOTION_KEEPS_OLD_DEADLINES, L4"
+        "PROMOTION_KEEPS_OLD_DEADLINES, L4",
+        "ANY_CLOSED_CONNECTION_COUNTS, L5",
+        "GRACE_IS_SKIPPED, L5"
     })
     void aPlantedFaultIsFound(Mutant mutant, String invariant) {
         Set<String> violated = new TreeSet<>();
