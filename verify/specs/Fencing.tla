@@ -6,6 +6,7 @@ EXTENDS Integers
 
 CONSTANTS Processes, TTL, TermsMax,
           ClocksStop, \* whether a process' clocks may stand still
+          EndsEarly,  \* whether a lease may end at any time, as in an early take-over
           Mistake
 
 VARIABLES begun,   \* how many terms the store has begun; that numbers them
@@ -47,7 +48,7 @@ Renew(p) ==
     /\ UNCHANGED <<begun, term, writes, fence, written>>
 
 Expire ==
-    /\ lease # None /\ lease.ticks = 0
+    /\ lease # None /\ (lease.ticks = 0 \/ EndsEarly)
     /\ lease' = None
     /\ UNCHANGED <<begun, term, request, writes, fence, written>>
 
@@ -88,9 +89,9 @@ Next == \/ \E p \in Processes : Send(p) \/ Grant(p) \/ Renew(p) \/ Hear(p) \/ Wr
         \/ Expire
 Spec == Init /\ [][Next]_vars
 
-(* Needs clocks that run. *)
+(* Needs clocks that run, and leases that last. *)
 OneValidTerm == \A p, q \in Processes : term[p] # None /\ term[q] # None => p = q
 
-(* Needs no clock. *)
+(* Needs neither. *)
 NoStaleWrite == written[1] <= written[2]
 =============================================================================

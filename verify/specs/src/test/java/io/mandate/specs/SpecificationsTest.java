@@ -31,6 +31,8 @@ class SpecificationsTest {
         "Fencing, Fencing",
         "Fencing, FencingWithoutClocks",
         "StandbyLease, StandbyLease",
+        "BoundLease, BoundLease",
+        "ClosedConnection, ClosedConnection",
         "HandOver, HandOver",
         "RestoredTokens, RestoredTokens"
     })
@@ -51,6 +53,12 @@ class SpecificationsTest {
         "StandbyLease, UnansweredWriteIgnored, Invariant NotEndedBeforeTheDeadline",
         "StandbyLease, ObserverCountsOneTtl, Invariant NotEndedBeforeTheDeadline",
         "StandbyLease, EndedWithoutComparison, Invariant NotEndedBeforeTheDeadline",
+        "BoundLease, LateRenewalBinds, Invariant EarlyOnlyAfterTheGrace",
+        "BoundLease, SilenceCounts, Invariant EarlyOnlyAfterTheGrace",
+        "BoundLease, AnyConnectionCounts, Invariant EarlyOnlyAfterTheGrace",
+        "ClosedConnection, RestartCounts, Invariant EarlyOnlyAfterTheGrace",
+        "ClosedConnection, GraceOfAnotherConnection, Invariant EarlyOnlyAfterTheGrace",
+        "ClosedConnection, EndedWithoutComparison, Invariant EarlyOnlyAfterTheGrace",
         "HandOver, ThePlanSuffices, Invariant OneOwner",
         "HandOver, NoDrain, Invariant DrainedFirst",
         "HandOver, NoDrainTimeout, Temporal properties",
