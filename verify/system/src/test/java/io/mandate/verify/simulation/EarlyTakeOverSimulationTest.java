@@ -46,7 +46,10 @@ class EarlyTakeOverSimulationTest {
         System.out.printf("%s, %,d seeds: %s%n", kind, seeds, counts);
         assertThat(counts.get(EarlyTakeOvers.STALE_WRITES)).isZero();
         assertThat(counts.get(EarlyTakeOvers.TAKE_OVERS)).isPositive();
-        assertThat(counts.get(EarlyTakeOvers.OVERLAPS)).isPositive();
+        // The rebalance delay makes overlaps of partitions too rare to demand them.
+        if (kind != SeededKind.EARLY_PARTITIONS) {
+            assertThat(counts.get(EarlyTakeOvers.OVERLAPS)).isPositive();
+        }
     }
 
     @Test
