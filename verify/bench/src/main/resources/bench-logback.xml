@@ -4,7 +4,7 @@
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
-      <pattern>%level %logger{0} %msg%n</pattern>
+      <pattern>%d{HH:mm:ss.SSS} %level %logger{0} %msg%n</pattern>
     </encoder>
   </appender>
   <root level="WARN">

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 /** What is measured of one library on one store. Each election has a candidate on each of three hosts. */
 final class Campaigns {
     private static final int HOSTS = 3;
+    private static final Duration TTL = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -44,7 +45,7 @@ final class Campaigns {
 
         Hosts(int count) {
             for (int i = 0; i < count; i++) {
-                hosts.add(library.connect(store.address()));
+                hosts.add(library.connect(store.address(), TTL));
             }
         }
 
@@ -94,7 +95,7 @@ final class Campaigns {
             }
             int leader = hosts.awaitLead().host();
             for (int round = 0; round < rounds; round++) {
-                pause(1_000, 2_000);
+                Await.between(1_000, 2_000);
                 Candidate leaving = present.get(leader);
                 hosts.candidates.remove(leaving);
                 long leftNanos = System.nanoTime();
@@ -109,11 +110,6 @@ final class Campaigns {
         return delays;
     }
 
-    /** Polls have no fixed distance to what is measured. */
-    private static void pause(long millisMin, long millisMax) {
-        Pause.of(Duration.ofMillis(ThreadLocalRandom.current().nextLong(millisMin, millisMax)));
-    }
-
     /** An election that is led by a process of its own, with two more candidates in this one. */
     private final class Doomed implements AutoCloseable {
         private final String election = freshName();
@@ -124,7 +120,7 @@ final class Campaigns {
         Doomed(Path directory) {
             leader = ServerProcess.start(
                     election,
-                    CandidateProcess.command(library, store.address(), election),
+                    CandidateProcess.command(library, store.address(), election, TTL, false),
                     // The class path has paths relative to this directory.
                     Path.of("").toAbsolutePath(),
                     directory.resolve(election + ".log"));
@@ -173,9 +169,9 @@ final class Campaigns {
                 election.joinOthers();
             }
             // All candidates know the leader by then.
-            Pause.of(Library.TTL);
+            Pause.of(TTL);
             for (Doomed election : elections) {
-                pause(0, 1_000);
+                Await.between(0, 1_000);
                 election.kill();
             }
             List<Long> delays = new ArrayList<>();
@@ -203,7 +199,7 @@ final class Campaigns {
                 hosts.awaitLead();
             }
             // What is read or written only at the beginning is over.
-            Pause.of(Library.TTL.multipliedBy(2));
+            Pause.of(TTL.multipliedBy(2));
             long startNanos = System.nanoTime();
             long before = store.requests().count();
             Pause.of(window);

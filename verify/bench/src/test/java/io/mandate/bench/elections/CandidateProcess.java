@@ -1,6 +1,9 @@
 package io.mandate.bench.elections;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
@@ -11,8 +14,11 @@ final class CandidateProcess {
 
     private CandidateProcess() {}
 
-    /** The command that starts such a process. */
-    static List<String> command(Library library, String address, String election) {
+    /**
+     * The command that starts such a process. It leaves at SIGTERM. If it {@code halts}, it does so when a file with
+     * the name of the election appears in its working directory.
+     */
+    static List<String> command(Library library, String address, String election, Duration ttl, boolean halts) {
         return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
@@ -24,12 +30,27 @@ final class CandidateProcess {
                 CandidateProcess.class.getName(),
                 library.name(),
                 address,
-                election);
+                election,
+                ttl.toString(),
+                Boolean.toString(halts));
     }
 
     public static void main(String[] args) throws Exception {
-        Host host = Library.valueOf(args[0]).connect(args[1]);
-        var unused = host.campaign(args[2], () -> System.out.println(LEADS));
+        Host host = Library.valueOf(args[0]).connect(args[1], Duration.parse(args[3]));
+        Host.Candidate candidate = host.campaign(args[2], () -> System.out.println(LEADS));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            try (host) {
+                candidate.close();
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }));
+        while (Boolean.parseBoolean(args[4])) {
+            if (Path.of(args[2]).toFile().exists()) {
+                Runtime.getRuntime().halt(1);
+            }
+            Thread.sleep(2);
+        }
         // Until a signal ends the process.
         new CountDownLatch(1).await();
     }

@@ -1,5 +1,6 @@
 package io.mandate.bench.elections;
 
+import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
@@ -10,11 +11,11 @@ import org.apache.curator.retry.ExponentialBackoffRetry;
 final class CuratorHost implements Host {
     private final CuratorFramework client;
 
-    CuratorHost(String address) {
+    CuratorHost(String address, Duration ttl) {
         client = CuratorFrameworkFactory.builder()
                 .connectString(address.substring("zk://".length()))
-                .sessionTimeoutMs((int) Library.TTL.toMillis())
-                .connectionTimeoutMs((int) Library.TTL.toMillis())
+                .sessionTimeoutMs((int) ttl.toMillis())
+                .connectionTimeoutMs((int) ttl.toMillis())
                 .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
                 .build();
         client.start();

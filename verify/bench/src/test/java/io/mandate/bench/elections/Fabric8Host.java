@@ -11,21 +11,25 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The elector of fabric8's client, on the cluster that {@code KUBECONFIG} names. Its defaults are 15 s, 10 s and 2 s; a
- * lease of 5 s needs shorter ones.
+ * shorter lease needs shorter ones.
  */
 final class Fabric8Host implements Host {
-    private static final Duration RENEW_DEADLINE = Duration.ofMillis(3_500);
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(1);
 
     private final KubernetesClient client = new KubernetesClientBuilder().build();
+    private final Duration ttl;
+
+    Fabric8Host(Duration ttl) {
+        this.ttl = ttl;
+    }
 
     @Override
     public Candidate campaign(String election, Runnable leads) {
         String name = election.replace('/', '-');
         LeaderElectionConfig config = new LeaderElectionConfig(
                 new LeaseLock("default", name, UUID.randomUUID().toString()),
-                Library.TTL,
-                RENEW_DEADLINE,
+                ttl,
+                ttl.multipliedBy(7).dividedBy(10),
                 RETRY_PERIOD,
                 new LeaderCallbacks(leads, () -> {}, leader -> {}),
                 true,

@@ -18,6 +18,9 @@ interface Host extends AutoCloseable {
      */
     Candidate campaign(String election, Runnable leads) throws Exception;
 
+    /** Waits until the store lists so many candidates, if this host can tell. */
+    default void awaitCandidates(String election, int count) {}
+
     /** Closes the connection. All candidates have been closed before. */
     @Override
     void close();

@@ -4,33 +4,13 @@ import java.time.Duration;
 
 /** An election library, with its defaults except for the time after which a dead leader is replaced. */
 enum Library {
-    MANDATE("Mandate") {
-        @Override
-        Host connect(String address) {
-            return new MandateHost(address);
-        }
-    },
-    CURATOR("Curator") {
-        @Override
-        Host connect(String address) {
-            return new CuratorHost(address);
-        }
-    },
-    SHEDLOCK("ShedLock") {
-        @Override
-        Host connect(String address) {
-            return new ShedLockHost(address);
-        }
-    },
-    FABRIC8("fabric8") {
-        @Override
-        Host connect(String address) {
-            return new Fabric8Host();
-        }
-    };
-
-    /** A leader that has been silent for so long is replaced. */
-    static final Duration TTL = Duration.ofSeconds(5);
+    MANDATE("Mandate"),
+    EARLY("Mandate with early take-over"),
+    CURATOR("Curator"),
+    SHEDLOCK("ShedLock"),
+    FABRIC8("fabric8"),
+    JETCD("jetcd"),
+    ADVISORY_LOCK("advisory lock");
 
     final String title;
 
@@ -38,6 +18,20 @@ enum Library {
         this.title = title;
     }
 
-    /** @param address of a store, as {@link io.mandate.election.store.Stores} reads it */
-    abstract Host connect(String address);
+    /**
+     * Connects a host.
+     *
+     * @param address of a store, as {@link io.mandate.election.store.Stores} reads it
+     * @param ttl a leader that has been silent for so long is replaced
+     */
+    Host connect(String address, Duration ttl) {
+        return switch (this) {
+            case MANDATE, EARLY -> new MandateHost(address, ttl, this == EARLY);
+            case CURATOR -> new CuratorHost(address, ttl);
+            case SHEDLOCK -> new ShedLockHost(address, ttl);
+            case FABRIC8 -> new Fabric8Host(ttl);
+            case JETCD -> new JetcdHost(address, ttl);
+            case ADVISORY_LOCK -> new AdvisoryLockHost(address);
+        };
+    }
 }

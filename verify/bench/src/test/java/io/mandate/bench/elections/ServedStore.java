@@ -77,13 +77,13 @@ enum ServedStore {
     ETCD("etcd") {
         @Override
         Running start(Path directory) {
-            return cluster(ServerBinary.etcd(ExternalTool.ETCD.path()), directory);
+            return cluster(ServerBinary.etcd(ExternalTool.ETCD.path()), 1, directory);
         }
     },
     MANDATE("Mandate") {
         @Override
         Running start(Path directory) {
-            return cluster(ServerBinary.mandate(), directory);
+            return cluster(ServerBinary.mandate(), 1, directory);
         }
     };
 
@@ -128,10 +128,23 @@ enum ServedStore {
     /** @param directory for data and logs, if the server has none of its own */
     abstract Running start(Path directory) throws Exception;
 
-    private static Running cluster(ServerBinary binary, Path directory) {
-        ProcessCluster cluster = ProcessCluster.of(binary, 1, directory).start();
+    /** As {@link #start}, but etcd and Mandate have three nodes, and PostgreSQL waits for its disk. */
+    Running startDurable(Path directory) throws Exception {
+        return switch (this) {
+            case MANDATE -> cluster(ServerBinary.mandate(), 3, directory);
+            case ETCD -> cluster(ServerBinary.etcd(ExternalTool.ETCD.path()), 3, directory);
+            case POSTGRESQL -> {
+                DurablePostgres server = new DurablePostgres(directory);
+                yield new Running(server.address(), () -> transactions(server.address()), server);
+            }
+            default -> start(directory);
+        };
+    }
+
+    private static Running cluster(ServerBinary binary, int nodes, Path directory) {
+        ProcessCluster cluster = ProcessCluster.of(binary, nodes, directory).start();
         return new Running(
-                "etcd://" + cluster.node(0).endpoint(),
+                "etcd://" + String.join(",", cluster.endpoints()),
                 () -> sum(GRPC_MESSAGES, LiveHeap.get(cluster.node(0).clientUrl() + "/metrics")),
                 cluster::close);
     }

@@ -29,10 +29,13 @@ final class ShedLockHost implements Host {
     private final HikariDataSource pool = new HikariDataSource();
     private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(THREADS);
     private final LockProvider locks;
+    private final Duration ttl;
 
-    ShedLockHost(String address) {
+    ShedLockHost(String address, Duration ttl) {
+        this.ttl = ttl;
         pool.setJdbcUrl(address);
         pool.setMaximumPoolSize(THREADS);
+        pool.setMinimumIdle(1);
         JdbcTemplate database = new JdbcTemplate(pool);
         database.execute(TABLE);
         locks = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
@@ -64,11 +67,11 @@ final class ShedLockHost implements Host {
             }
             long nowNanos = System.nanoTime();
             if (lock.isEmpty()) {
-                lock = locks.lock(new LockConfiguration(Instant.now(), election, Library.TTL, Duration.ZERO));
+                lock = locks.lock(new LockConfiguration(Instant.now(), election, ttl, Duration.ZERO));
                 lockedNanos = nowNanos;
                 lock.ifPresent(taken -> leads.run());
-            } else if (nowNanos - lockedNanos > Library.TTL.toNanos() / 2) {
-                lock = lock.get().extend(Library.TTL, Duration.ZERO);
+            } else if (nowNanos - lockedNanos > ttl.toNanos() / 2) {
+                lock = lock.get().extend(ttl, Duration.ZERO);
                 lockedNanos = nowNanos;
             }
         }

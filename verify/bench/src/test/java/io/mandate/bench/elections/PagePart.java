@@ -1,0 +1,171 @@
+package io.mandate.bench.elections;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.mandate.bench.SideBySide;
+import io.mandate.bench.page.Findings;
+import io.mandate.fixtures.ExternalTool;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+
+/** Measures one part of the page and writes its result. {@code verify/bench/page} starts a JVM for each. */
+final class PagePart {
+    private static final Pattern LIBRARY = Pattern.compile(
+            "(curator-recipes|shedlock-core|kubernetes-client|jetcd-core|postgres-binaries)(?:-linux-\\w+)?"
+                    + "-([0-9.]+)\\.jar");
+
+    private final Findings findings = new Findings();
+    private final boolean smoke = Boolean.getBoolean("mandate.bench.short");
+    private final Path directory;
+
+    private PagePart(Path directory) {
+        this.directory = directory;
+    }
+
+    /** The arguments are the part, the file for its result, and a directory for data and logs */
+    public static void main(String[] arguments) {
+        try {
+            new PagePart(Path.of(arguments[2])).record(arguments[0], Path.of(arguments[1]));
+            System.exit(0);
+        } catch (Throwable failed) {
+            // Threads of the clients would keep the JVM alive.
+            failed.printStackTrace();
+            System.exit(1);
+        }
+    }
+
+    private void record(String part, Path result) throws Exception {
+        findings.fact("commit", System.getProperty("mandate.bench.commit") + (smoke ? ", a smoke test" : ""));
+        findings.fact("day", LocalDate.now(ZoneOffset.UTC).toString());
+        findings.fact(
+                "machine",
+                String.format(
+                        Locale.ROOT,
+                        "%s, %d cores, %.0f GiB, Linux %s, JDK %s",
+                        field("/proc/cpuinfo", "model name").orElse(System.getProperty("os.arch")),
+                        Runtime.getRuntime().availableProcessors(),
+                        megabytes("/proc/meminfo", "MemTotal") * 1e6 / (1 << 30),
+                        System.getProperty("os.version").replaceAll("[-+].*", ""),
+                        System.getProperty("java.version")));
+        Executors.newSingleThreadScheduledExecutor()
+                .scheduleAtFixedRate(
+                        () -> findings.add(
+                                "run",
+                                "load",
+                                ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage()),
+                        0,
+                        10,
+                        TimeUnit.SECONDS);
+        findings.fact(
+                "versions",
+                LIBRARY.matcher(System.getProperty("java.class.path"))
+                        .results()
+                        .map(jar -> jar.group(1) + " " + jar.group(2))
+                        .sorted()
+                        .collect(Collectors.joining(", ")));
+        long startNanos = System.nanoTime();
+        measure(part);
+        findings.add("run", "minutes", (System.nanoTime() - startNanos) / 60e9);
+        findings.write(result);
+    }
+
+    private void measure(String part) throws Exception {
+        switch (part) {
+            case "endurance" ->
+                Endurance.measure(findings, Duration.ofMinutes(Long.getLong("mandate.bench.minutes")), directory);
+            case "mandate" -> leaderless(ServedStore.MANDATE, Library.MANDATE, Library.EARLY);
+            case "postgresql" ->
+                leaderless(
+                        ServedStore.POSTGRESQL,
+                        Library.MANDATE,
+                        Library.EARLY,
+                        Library.SHEDLOCK,
+                        Library.ADVISORY_LOCK);
+            case "zookeeper" -> leaderless(ServedStore.ZOOKEEPER, Library.CURATOR);
+            case "kubernetes" -> leaderless(ServedStore.KUBERNETES, Library.FABRIC8);
+            case "etcd" -> leaderless(ServedStore.ETCD, Library.JETCD);
+            case "run" -> {
+                for (ServedStore store : List.of(ServedStore.MANDATE, ServedStore.POSTGRESQL, ServedStore.ETCD)) {
+                    Supervisor.measure(findings, store, smoke ? 1 : 5, directory);
+                }
+            }
+            case "resets" -> {
+                for (ServedStore store : List.of(ServedStore.MANDATE, ServedStore.POSTGRESQL)) {
+                    Resets.measure(findings, store, smoke ? 12 : 200, directory);
+                }
+            }
+            case "store" -> {
+                sideBySide("--rows start,cold,cas,rss,handover --rounds 2 --heat 15 --warmup 1 --seconds 3");
+                sideBySide("--rows failover --rounds 1 --kills 5 --heat 3 --warmup 0.1 --seconds 0.1");
+            }
+            case "four-cores" -> sideBySide("--only mandate --rows cas --rounds 1 --heat 15 --warmup 1 --seconds 3");
+            case "growth" -> Growth.measure(findings, smoke ? 10 : 500, smoke ? 1 : 3, directory);
+            default -> throw new IllegalArgumentException("no part " + part);
+        }
+    }
+
+    private void leaderless(ServedStore store, Library... libraries) throws Exception {
+        try (ServedStore.Running running = store.startDurable(directory)) {
+            for (Library library : libraries) {
+                int each = smoke ? 1 : 4;
+                int kills = library == Library.EARLY && !smoke ? 40 : each;
+                new Leaderless(library, running.address(), directory)
+                        .measure(findings, library.title + " on " + store.title, each, kills);
+            }
+        }
+    }
+
+    private void sideBySide(String options) throws IOException {
+        Path json = directory.resolve("side-by-side.json");
+        Files.deleteIfExists(json);
+        List<String> arguments = new ArrayList<>(List.of((options + (smoke ? " --short" : "")).split(" ", -1)));
+        findings.note("`verify/bench/run " + String.join(" ", arguments) + "`");
+        arguments.add("--json=" + json);
+        // What has failed is void in the report, or there is no report.
+        new CommandLine(new SideBySide()).execute(arguments.toArray(String[]::new));
+        JsonObject report = JsonParser.parseString(Files.readString(json)).getAsJsonObject();
+        for (JsonElement metric : report.getAsJsonArray("metrics")) {
+            String id = metric.getAsJsonObject().get("id").getAsString();
+            for (String product : List.of("etcd", "mandate")) {
+                JsonObject side = metric.getAsJsonObject().getAsJsonObject(product);
+                side.getAsJsonArray("samples").forEach(sample -> findings.add(product, id, sample.getAsDouble()));
+                side.getAsJsonArray("voids")
+                        .forEach(why -> findings.note(
+                                "A sample of " + product + " for " + id + " is void: `" + why.getAsString() + "`"));
+            }
+        }
+        if (report.getAsJsonObject("facts").has("etcd")) {
+            Process etcd = new ProcessBuilder(ExternalTool.ETCD.path().toString(), "--version").start();
+            findings.fact(
+                    "etcd", etcd.inputReader(StandardCharsets.UTF_8).readLine().replace(" Version:", ""));
+        }
+    }
+
+    /** A size in a file of {@code /proc}. */
+    static double megabytes(String file, String name) throws IOException {
+        return Long.parseLong(field(file, name).orElseThrow().replace(" kB", "")) * 1024 / 1e6;
+    }
+
+    private static Optional<String> field(String file, String name) throws IOException {
+        return Files.readAllLines(Path.of(file)).stream()
+                .filter(line -> line.startsWith(name))
+                .map(line -> line.substring(line.indexOf(':') + 1).strip())
+                .findFirst();
+    }
+}

@@ -1,0 +1,275 @@
+package io.mandate.bench.page;
+
+import static io.mandate.bench.page.Series.show;
+
+import io.mandate.bench.metric.Metric;
+import io.mandate.bench.metric.Metrics;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Fills each {@code @name@} of the resource {@code performance.template} with a table, its plot and its notes. */
+final class Page {
+    private static final List<String> PARTS = List.of(
+            "mandate",
+            "postgresql",
+            "zookeeper",
+            "kubernetes",
+            "etcd",
+            "run",
+            "resets",
+            "store",
+            "four-cores",
+            "growth",
+            "endurance");
+    private static final List<String> STORES = List.of("Mandate", "PostgreSQL");
+
+    /** The store, in lower case, is the name of the part. */
+    private static final List<String> LIBRARIES = List.of(
+            "Mandate with early take-over on Mandate",
+            "Mandate with early take-over on PostgreSQL",
+            "Mandate on Mandate",
+            "Mandate on PostgreSQL",
+            "Curator on ZooKeeper",
+            "ShedLock on PostgreSQL",
+            "fabric8 on Kubernetes",
+            "jetcd on etcd",
+            "advisory lock on PostgreSQL");
+
+    private record Line(String label, Metric metric) {}
+
+    private static final List<Line> WRITES = List.of(
+            new Line("CAS, 1 outstanding: p50", Metrics.CAS_1.p50()),
+            new Line("CAS, 64 outstanding", Metrics.CAS_64.throughput()),
+            new Line("CAS, 64 outstanding: p99", Metrics.CAS_64.p99()),
+            new Line("CAS, 64 outstanding: CPU time per 1,000", Metrics.CAS_64.serverCpu()),
+            new Line("CAS, 256 outstanding", Metrics.CAS_256.throughput()),
+            new Line("CAS, 256 outstanding: CPU time per 1,000", Metrics.CAS_256.serverCpu()));
+    private static final List<Line> OTHERS = List.of(
+            new Line("CAS, 64 outstanding, in the first 10 s", Metrics.COLD.throughput()),
+            new Line("hand-over with 128 candidates: p50", Metrics.HANDOVER_MEDIAN),
+            new Line("hand-over with 128 candidates: p99", Metrics.HANDOVER_HIGH),
+            new Line("Raft leader killed, until a write succeeds", Metrics.FAILOVER),
+            new Line("start of three nodes, until the first write", Metrics.START),
+            new Line("resident memory after load: leader", Metrics.RSS_LEADER),
+            new Line("resident memory after load: follower", Metrics.RSS_FOLLOWER));
+
+    private final Map<String, Findings> parts = new LinkedHashMap<>();
+    private final Path docs;
+
+    private Page(Path results, Path docs) throws IOException {
+        this.docs = docs;
+        for (String part : PARTS) {
+            parts.put(part, Findings.read(results.resolve(part + ".json")));
+        }
+    }
+
+    /** The arguments are the directory of the results, and that of the page */
+    public static void main(String... arguments) throws IOException {
+        new Page(Path.of(arguments[0]), Path.of(arguments[1])).write();
+    }
+
+    private void write() throws IOException {
+        Files.createDirectories(docs.resolve("images"));
+        try (InputStream template = Page.class.getResourceAsStream("/performance.template")) {
+            String page = new String(template.readAllBytes(), StandardCharsets.UTF_8)
+                    .replace("@leaderless@", leaderless())
+                    .replace("@run@", run())
+                    .replace("@resets@", living("resets", "control", "ms", "resets", "deposed leaders"))
+                    .replace(
+                            "@endurance@",
+                            living(
+                                    "endurance",
+                                    "restart",
+                                    "s",
+                                    "minutes",
+                                    "abrupt stops",
+                                    "orderly stops",
+                                    "writes",
+                                    "failed writes",
+                                    "deposed leaders"))
+                    .replace("@store@", store())
+                    .replace("@four-cores@", fourCores())
+                    .replace("@growth@", growth())
+                    .replace("@runs@", runs());
+            Files.writeString(
+                    docs.resolve("performance.md"),
+                    page.replaceAll("\n{3,}", "\n\n").strip() + "\n");
+        }
+    }
+
+    private Findings part(String name) {
+        return parts.getOrDefault(name, new Findings());
+    }
+
+    private Series leaderless(String library, Ending ending) {
+        return part(library.substring(library.lastIndexOf(' ') + 1).toLowerCase(Locale.ROOT))
+                .series(library, ending.title);
+    }
+
+    private String leaderless() throws IOException {
+        StringBuilder table =
+                head("library and store", cells(Stream.of(Ending.values()).map(ending -> ending.title)));
+        for (String library : LIBRARIES) {
+            table.append(row(
+                    library,
+                    cells(Stream.of(Ending.values())
+                            .map(ending -> bounded(leaderless(library, ending).summary("ms"))))));
+        }
+        Plot plot = new Plot("Milliseconds without a leader at a TTL of 10 s: each sample, and the median");
+        for (Ending ending : Ending.values()) {
+            plot.heading(ending.title);
+            for (String library : LIBRARIES) {
+                Series series = leaderless(library, ending);
+                plot.add(library, series, bounded(show(series.median(), "ms")), library.startsWith("Mandate"));
+            }
+        }
+        return table
+                + notes("mandate", "postgresql", "zookeeper", "kubernetes", "etcd")
+                + plot.write(docs, "leaderless");
+    }
+
+    private static String bounded(String figures) {
+        String bound = show((double) Ending.MILLIS_MAX, "");
+        return figures.replace(bound, "≥ " + bound);
+    }
+
+    private String run() {
+        StringBuilder table = head(
+                "store",
+                "killed: command gone",
+                "killed: successor runs",
+                "hand-over: successor runs",
+                "releasing JVM, resident");
+        Findings run = part("run");
+        for (String store : List.of("Mandate", "PostgreSQL", "etcd")) {
+            table.append(row(
+                    store,
+                    cells(Stream.of("killed, gone", "killed, next", "stopped, next")
+                            .map(time -> run.series(store, time).summary("ms"))),
+                    show(run.series(store, "resident").median(), "MB")));
+        }
+        return table.toString();
+    }
+
+    private String living(String part, String time, String unit, String... counts) {
+        StringBuilder table = head("store", cells(STORES.stream()));
+        for (String count : counts) {
+            table.append(row(
+                    count,
+                    cells(STORES.stream()
+                            .map(store -> show(part(part).series(store, count).median(), "")))));
+        }
+        return table
+                + row(
+                        time,
+                        cells(STORES.stream()
+                                .map(store -> part(part).series(store, time).summary(unit))))
+                + notes(part);
+    }
+
+    private String store() throws IOException {
+        StringBuilder table = head("benchmark", part("store").fact("etcd").orElse("etcd"), "Mandate", "ratio");
+        Plot plot = new Plot("Mandate's advantage over etcd as a factor: below 1, etcd is better");
+        for (Line line : Stream.concat(WRITES.stream(), OTHERS.stream()).toList()) {
+            Series etcd = part("store").series("etcd", line.metric.id());
+            Series mandate = part("store").series("mandate", line.metric.id());
+            table.append(compared(line.label, etcd, mandate, line.metric.unit()));
+            double factor = Math.pow(
+                    mandate.median() / etcd.median(), line.metric.unit().equals("/s") ? 1 : -1);
+            plot.add(line.label, new Series(List.of(factor)), show(factor, "×"), factor >= 1);
+        }
+        return table + notes("store") + plot.write(docs, "store");
+    }
+
+    private String fourCores() {
+        StringBuilder table = head("benchmark", "as above", "layout of four cores", "ratio");
+        for (Line line : WRITES) {
+            String id = line.metric.id();
+            table.append(compared(
+                    line.label,
+                    part("store").series("mandate", id),
+                    part("four-cores").series("mandate", id),
+                    line.metric.unit()));
+        }
+        return table + notes("four-cores");
+    }
+
+    private String growth() throws IOException {
+        StringBuilder table = head("what grows", "n", "time for n", "time for 10 n", "ratio");
+        Plot plot = new Plot("Milliseconds at one size and at ten times that: each round, and the median");
+        for (String what : List.of("elections", "partitions", "keys", "watchers")) {
+            double size = part("growth").series(what, "size").median();
+            Series few = part("growth").series(what, "few");
+            Series many = part("growth").series(what, "many");
+            table.append(compared(what + " | " + show(size, ""), few, many, "ms"));
+            plot.add(show(size, what), few, show(few.median(), "ms"), false);
+            plot.add(show(10 * size, what), many, show(many.median(), "ms"), true);
+        }
+        return table + notes("growth") + plot.write(docs, "growth");
+    }
+
+    private String runs() {
+        StringBuilder table = head("part", "commit", "day", "machine", "minutes", "load average");
+        List<String> machines = facts("machine");
+        parts.forEach((name, part) -> table.append(row(
+                "`" + name + "`",
+                part.fact("commit")
+                        .map(commit -> cells(Stream.of(
+                                commit,
+                                part.fact("day").orElseThrow(),
+                                Integer.toString(1
+                                        + machines.indexOf(part.fact("machine").orElseThrow())),
+                                show(part.series("run", "minutes").median(), ""),
+                                part.series("run", "load").summary(""))))
+                        .orElse(Series.MISSING + " | | | |"))));
+        return table
+                + list(Stream.concat(
+                        machines.stream()
+                                .map(machine -> "Machine " + (1 + machines.indexOf(machine)) + ": " + machine + "."),
+                        facts("versions").stream().map(versions -> "Versions: " + versions + ".")));
+    }
+
+    private List<String> facts(String name) {
+        return parts.values().stream()
+                .flatMap(part -> part.fact(name).stream())
+                .distinct()
+                .toList();
+    }
+
+    private String notes(String... names) {
+        return list(Stream.of(names).flatMap(name -> part(name).notes().stream()));
+    }
+
+    private static String list(Stream<String> items) {
+        return items.map(item ->
+                        "- " + item.replaceAll("(.{1,118})(?: |$)", "$1\n  ").strip())
+                .collect(Collectors.joining("\n", "\n", "\n\n"));
+    }
+
+    private static String compared(String label, Series base, Series other, String unit) {
+        return row(
+                label, show(base.median(), unit), show(other.median(), unit), show(other.median() / base.median(), ""));
+    }
+
+    private static StringBuilder head(String... titles) {
+        String row = row(titles);
+        return new StringBuilder(row + "|---|" + "--:|".repeat(row.split(" \\| ", -1).length - 1) + "\n");
+    }
+
+    private static String row(String... cells) {
+        return "| " + cells(Stream.of(cells)) + " |\n";
+    }
+
+    private static String cells(Stream<String> cells) {
+        return cells.collect(Collectors.joining(" | "));
+    }
+}
