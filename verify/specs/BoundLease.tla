@@ -9,28 +9,29 @@ CONSTANTS TTL, Grace, ConnectionsMax, Mistake
 
 VARIABLES present,  \* at the holder: its connection
           deadline, \* at the holder: its ticks, at most
-          heard,    \* the connection of the last renewal that this leader has acknowledged
+          heard,    \* the connection of the last renewal that was acknowledged
           closed,   \* by connection: the ticks since a node saw it closed, up to Grace
           bound,    \* at the leader: the connection of the lease, or 0
+          spared,   \* at the leader: the ticks that are left of its first TTL
           ticks     \* at the leader: until it may end the lease
-vars == <<present, deadline, heard, closed, bound, ticks>>
+vars == <<present, deadline, heard, closed, bound, spared, ticks>>
 
 Open == -1
 Min(a, b) == IF a < b THEN a ELSE b
 Max(a, b) == IF a > b THEN a ELSE b
 
-Init == /\ present = 1 /\ deadline = TTL /\ heard = 0 /\ bound = 0 /\ ticks = TTL
+Init == /\ present = 1 /\ deadline = TTL /\ heard = 0 /\ bound = 0 /\ spared = 0 /\ ticks = TTL
         /\ closed = [c \in 1..ConnectionsMax |-> Open]
 
 Reconnect ==
     /\ present < ConnectionsMax
     /\ present' = present + 1
-    /\ UNCHANGED <<deadline, heard, closed, bound, ticks>>
+    /\ UNCHANGED <<deadline, heard, closed, bound, spared, ticks>>
 
 Close(c) ==
     /\ closed[c] = Open
     /\ closed' = [closed EXCEPT ![c] = 0]
-    /\ UNCHANGED <<present, deadline, heard, bound, ticks>>
+    /\ UNCHANGED <<present, deadline, heard, bound, spared, ticks>>
 
 (* The holder hears the answer only on its present connection. *)
 Renew(c) ==
@@ -38,20 +39,20 @@ Renew(c) ==
     /\ bound' = IF Mistake = "LateRenewalBinds" THEN c ELSE Max(bound, c)
     /\ \/ c = present /\ deadline' = TTL /\ heard' = c
        \/ UNCHANGED <<deadline, heard>>
-    /\ UNCHANGED <<present, closed>>
+    /\ UNCHANGED <<present, closed, spared>>
 
 Disconnect(c) ==
     /\ closed[c] # Open \/ Mistake = "SilenceCounts"
     /\ c = bound \/ Mistake = "AnyConnectionCounts"
-    /\ ticks' = Min(ticks, Grace)
-    /\ UNCHANGED <<present, deadline, heard, closed, bound>>
+    /\ ticks' = Min(ticks, Max(Grace, spared))
+    /\ UNCHANGED <<present, deadline, heard, closed, bound, spared>>
 
 Failover ==
-    /\ bound' = 0 /\ ticks' = TTL /\ heard' = 0
-    /\ UNCHANGED <<present, deadline, closed>>
+    /\ bound' = 0 /\ ticks' = TTL /\ spared' = TTL
+    /\ UNCHANGED <<present, deadline, heard, closed>>
 
 Tick ==
-    /\ ticks' = Max(0, ticks - 1) /\ deadline' = Max(0, deadline - 1)
+    /\ ticks' = Max(0, ticks - 1) /\ deadline' = Max(0, deadline - 1) /\ spared' = Max(0, spared - 1)
     /\ closed' = [c \in DOMAIN closed |-> IF closed[c] = Open THEN Open ELSE Min(Grace, closed[c] + 1)]
     /\ UNCHANGED <<present, heard, bound>>
 

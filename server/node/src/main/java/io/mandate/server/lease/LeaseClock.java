@@ -72,6 +72,14 @@ final class LeaseClock {
     /** The slots of leases whose deadline is replicated, or about to be. */
     private final BitSet checkpointed = new BitSet();
 
+    /** The slots of leases in their grace. It is not for the next leader, which a holder may need longer to find. */
+    private final BitSet disconnected = new BitSet();
+
+    /** The last grant that an earlier leader may have renewed, and when this one took over. */
+    private long inheritedIndex = -1;
+
+    private long inheritedNanos;
+
     /** Head of the free list, -1 if it is empty; each free slot has the next one in {@link #grants}. */
     private long freeSlot = -1;
 
@@ -84,6 +92,8 @@ final class LeaseClock {
         heap.clear();
         renewed.clear();
         checkpointed.clear();
+        disconnected.clear();
+        inheritedIndex = -1;
         ids = new long[SLOTS_FIRST];
         grants = new long[SLOTS_FIRST];
         ttlMillis = new long[SLOTS_FIRST];
@@ -157,6 +167,7 @@ final class LeaseClock {
         index.remove(leaseId);
         heap.remove(slot);
         renewed.clear(slot);
+        disconnected.clear(slot);
         checkpointed.clear(slot);
         if (slot < connections.length) {
             connections[slot] = 0;
@@ -185,6 +196,7 @@ final class LeaseClock {
         }
         deadlines[slot] = Math.max(deadlines[slot], nowNanos + ttlNanos(ttlMillis[slot]));
         renewed.set(slot);
+        disconnected.clear(slot);
         checkpointed.clear(slot);
         bind(slot, connection);
         return State.RUNNING;
@@ -205,15 +217,27 @@ final class LeaseClock {
         }
     }
 
+    /**
+     * The leases granted up to an index have no early end within a TTL from now. An earlier leader may have renewed
+     * them on later connections than this one hears of.
+     */
+    void inherit(long grantIndex, long nowNanos) {
+        inheritedIndex = grantIndex;
+        inheritedNanos = nowNanos;
+    }
+
     /** Makes a running lease due after the grace at the latest, if it is bound to this connection. */
     void disconnect(Lease lease, long connection, long graceMillis, long nowNanos) {
         int slot = slotOf(lease, nowNanos);
         if (slot < connections.length && connections[slot] == connection && heap.contains(slot)) {
-            deadlines[slot] = Math.min(deadlines[slot], nowNanos + ttlNanos(graceMillis));
+            long endNanos = nowNanos + ttlNanos(graceMillis);
+            if (grants[slot] <= inheritedIndex) {
+                endNanos = Math.max(endNanos, inheritedNanos + ttlNanos(ttlMillis[slot]));
+            }
+            deadlines[slot] = Math.min(deadlines[slot], endNanos);
             heap.remove(slot);
             heap.add(slot, deadlines[slot]);
-            // This deadline is not for the next leader: the holder may need longer than the grace to find it.
-            checkpointed.set(slot);
+            disconnected.set(slot);
         }
     }
 
@@ -278,7 +302,7 @@ final class LeaseClock {
         for (int slot = checkpointed.nextClearBit(0);
                 slot < slotsUsed && ends.size() < leasesMax;
                 slot = checkpointed.nextClearBit(slot + 1)) {
-            if (ttlMillis[slot] >= CHECKPOINTED_TTL_MILLIS_MIN && isIdle(slot, nowNanos)) {
+            if (ttlMillis[slot] >= CHECKPOINTED_TTL_MILLIS_MIN && !disconnected.get(slot) && isIdle(slot, nowNanos)) {
                 checkpointed.set(slot);
                 ends.add(new LeaseCheckpoint.End(ids[slot], grants[slot], Math.max(1, deadlines[slot] + offsetNanos)));
             }

@@ -52,6 +52,15 @@ final class BoundHolder {
         });
     }
 
+    /** Whether an earlier leader has acknowledged a renewal on a connection after all that were reported closed. */
+    boolean reconnectedBefore(long leaderTerm) {
+        return acknowledged.entrySet().stream()
+                .filter(inTerm -> inTerm.getKey() < leaderTerm)
+                .anyMatch(inTerm -> connections.stream()
+                        .skip(inTerm.getValue() - 1)
+                        .allMatch(connection -> connection.graceOverNanos == Long.MAX_VALUE));
+    }
+
     void reportedClosed(int number, long nowNanos) {
         Connection connection = connections.get(number - 1);
         connection.graceOverNanos = Math.min(connection.graceOverNanos, nowNanos + graceMillis * 1_000_000);

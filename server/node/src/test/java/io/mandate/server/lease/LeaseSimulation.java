@@ -384,7 +384,9 @@ final class LeaseSimulation {
         if (client == null) {
             throw new AssertionError("expiry of an unknown lease");
         }
-        boolean afterGrace = client.bound != null && client.bound.mayEndEarly(node.believedTerm, nowNanos);
+        boolean afterGrace = client.bound != null
+                && client.bound.mayEndEarly(node.believedTerm, nowNanos)
+                && (nowNanos >= client.safeUntilNanos || !client.bound.reconnectedBefore(node.believedTerm));
         if (afterGrace) {
             expiredEarly += nowNanos < client.safeUntilNanos ? 1 : 0;
             client.deposedNanos = nowNanos;
