@@ -37,8 +37,6 @@ module io.mandate.election {
             io.mandate.testkit;
     exports io.mandate.election.internal.store to
             io.mandate.testkit;
-    exports io.mandate.election.internal.process to
-            io.mandate.testkit;
     exports io.mandate.election.internal.time to
             io.mandate.testkit;
 }

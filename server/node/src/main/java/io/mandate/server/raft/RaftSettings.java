@@ -14,7 +14,8 @@ public record RaftSettings(
         int groups, long heartbeatMillis, long electionTimeoutMillis, long snapshotCount, int requestBytesMax) {
 
     /**
-     * Each group costs a node memory and heartbeats even while it is idle. docs/performance.md has the cost of several.
+     * Each group costs a node memory and heartbeats even while it is idle. docs/internals/measurements.md has the cost
+     * of several.
      */
     public static final int GROUPS_MAX = 64;
 

@@ -77,15 +77,10 @@ public final class RuntimeDriver {
      * @param seed of all random choices
      */
     public RuntimeDriver(LoopFactory virtualLoops, long seed) {
-        this(virtualLoops, seed, ProcessMarks.NONE);
-    }
-
-    /** A runtime in virtual time, of a process that knows which others have ended. */
-    public RuntimeDriver(LoopFactory virtualLoops, long seed, ProcessMarks marks) {
         this.threads = new OwnedThreads();
         this.workers = workers(threads);
         this.monitors = new Monitors(workers);
-        this.loops = new StoreLoops(virtualLoops, monitors, () -> marks);
+        this.loops = new StoreLoops(virtualLoops, monitors, () -> ProcessMarks.NONE);
         this.seeds = () -> seed;
         this.keepAlive = new KeepAlive(threads.named(KEEP_ALIVE));
         this.hasHook = false;

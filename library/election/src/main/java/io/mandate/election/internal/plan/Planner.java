@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
  *
  * <p><b>Why not rendezvous hashing alone,</b> with bounded loads (V. Mirrokni, M. Thorup, M. Zadimoghaddam, 2018)? It
  * needs no previous plan, but when a member joins or leaves it also moves partitions between other members, the more
- * the tighter the bound. The previous plan is in the store anyway. Figures of both: docs/performance.md.
+ * the tighter the bound. The previous plan is in the store anyway. Figures of both: docs/internals/measurements.md.
  *
  * <p><b>Rolling restarts.</b> A member that restarts gets its own partitions back, or all but one: that one stays with
  * a member whose share was rounded up, and returns when that member restarts. So a rolling restart of equal members

@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ends the observed leases whose holders have bound them to a connection that is closed. Confined to the loop.
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * too.
  */
 final class ClosedConnections {
+    private static final Logger LOG = LoggerFactory.getLogger(ClosedConnections.class);
+
     private static final int POLLS_PER_GRACE = 3;
 
     private static final long POLL_NANOS_MIN = 10_000_000;
@@ -115,7 +119,7 @@ final class ClosedConnections {
                 return beginGrace(state, lease);
             }
             if (asked.nanosSince(grace.end) >= 0) {
-                return leases.endIfStill(lease).thenRun(() -> changed.accept(lease.leaseId()));
+                return end(lease);
             }
             state.grace = grace;
         }
@@ -130,6 +134,17 @@ final class ClosedConnections {
                         .ifPresentOrElse(
                                 read -> state.grace = new Grace(read, loop.now().plusNanos(graceNanos)),
                                 () -> changed.accept(known.leaseId())));
+    }
+
+    private CompletableFuture<Void> end(LeaseRecord lease) {
+        return leases.endIfStill(lease).thenRun(() -> {
+            if (leases.isKnownToHaveEnded(lease.leaseId())) {
+                LOG.info(
+                        "lease-ended-early lease={} cause=\"its connection was closed\"",
+                        Long.toHexString(lease.leaseId()));
+            }
+            changed.accept(lease.leaseId());
+        });
     }
 
     private long pauseNanos(List<LeaseRecord> bound) {
