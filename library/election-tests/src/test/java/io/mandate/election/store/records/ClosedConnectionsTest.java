@@ -23,7 +23,7 @@ class ClosedConnectionsTest {
     private final InMemoryCasStore records = new InMemoryCasStore(answer -> time.after(1_000_000, answer));
     private final VirtualScheduler leader = new VirtualScheduler(time, "leader");
     private final Set<String> closed = new HashSet<>();
-    private CasStore.ConnectionListener holder;
+    private final CompletableFuture<CasStore.ConnectionListener> holder = new CompletableFuture<>();
     private CompletableFuture<Leadership> next;
     private boolean unreachable;
 
@@ -34,7 +34,7 @@ class ClosedConnectionsTest {
 
         @Override
         public LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
-            holder = listener;
+            holder.complete(listener);
             listener.opened("first");
             return LeaseBinding.NONE;
         }
@@ -91,9 +91,9 @@ class ClosedConnectionsTest {
     void aRenewalWithinTheGraceSavesTheTermAndTheNextConnectionIsObserved() {
         closed.add("first");
         assertThat(isReplacedWithin(140)).isFalse();
-        holder.lost();
+        holder.join().lost();
         assertThat(isReplacedWithin(500)).isFalse();
-        holder.opened("second");
+        holder.join().opened("second");
         assertThat(isReplacedWithin(500)).isFalse();
 
         leader.kill();
