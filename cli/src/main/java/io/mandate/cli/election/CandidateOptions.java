@@ -55,7 +55,7 @@ final class CandidateOptions {
     /** Call it before {@link #join}. */
     SupervisedCommand supervise(List<String> command, Duration grace) {
         // The end of this process does not prove the end of its command to a successor on this host.
-        System.setProperty("mandate.markProcess", "false");
+        System.setProperty("io.mandate.markProcess", "false");
         store.tellIfLoginIsNotPassedOn();
         return new SupervisedCommand(command, ttl, grace, earlyTakeOver);
     }

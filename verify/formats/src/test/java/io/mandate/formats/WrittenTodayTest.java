@@ -74,6 +74,9 @@ class WrittenTodayTest {
     /** Masks what differs from one run to the next. The number in the name of a format stays. */
     private static Set<String> shapes(Stream<String> lines) {
         return lines.map(line -> line.replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "<time>")
+                        // The release reads only the lease at the start of a candidate's key, and the priority at its
+                        // end.
+                        .replaceAll("-x\\p{XDigit}{16}\\b", "")
                         .replaceAll("(?<=<time>\t)[^\t]+(?=\t[-\\p{XDigit}]{36}$)", "<host>")
                         .replaceAll("(?<=^owners |^previous |^mandate-plan-1z ).*", "<partitions>")
                         .replaceAll("(?<=mandate-writes\": \").*(?=\\.absent)", "<writes>")

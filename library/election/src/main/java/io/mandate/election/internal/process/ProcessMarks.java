@@ -38,7 +38,7 @@ public record ProcessMarks(String own, Set<String> ended) {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessMarks.class);
 
     /** The system property that turns marks off, with any value but "true". */
-    private static final String ENABLED = "mandate.markProcess";
+    private static final String ENABLED = "io.mandate.markProcess";
 
     /** Files of processes that are not seen to run. Those of the latest stay, for their successors. */
     static final int LEFTOVERS_MAX = 256;

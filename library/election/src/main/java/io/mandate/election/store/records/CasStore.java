@@ -84,7 +84,7 @@ public interface CasStore extends AutoCloseable {
      * @param ttlMillis neither side may close the connection because the other has been silent for less than this
      */
     default LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
-        listener.unsupported("this store does not report closed connections");
+        listener.unsupported("clients of this store cannot see each other's connections");
         return LeaseBinding.NONE;
     }
 

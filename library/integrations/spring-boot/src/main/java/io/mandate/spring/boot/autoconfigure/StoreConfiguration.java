@@ -157,11 +157,12 @@ class StoreConfiguration {
         if (Boolean.FALSE.equals(own)) {
             return JdbcStore.borrowing(pool, options);
         }
-        return Binder.get(environment)
-                        .bind("mandate.store.jdbc.notifications", Boolean.class)
-                        .isBound()
-                ? JdbcStore.on(pool, options)
-                : JdbcStore.listeningIfPossible(pool, options);
+        boolean chosen = Binder.get(environment)
+                .bind("mandate.store.jdbc.notifications", Boolean.class)
+                .isBound();
+        return properties.jdbc().listenIfPossible() && !chosen
+                ? JdbcStore.listeningIfPossible(pool, options)
+                : JdbcStore.on(pool, options);
     }
 
     /** Only these two are known to lead where their target does. By name, since Spring JDBC is optional. */

@@ -50,22 +50,24 @@ public record StoreProperties(
      * @param table Name of the table, also with its schema.
      * @param replication Whether a failover of the database may lose commits.
      * @param notifications Whether to hear of changes at once, on PostgreSQL, for one more connection. A hand-over then
-     *     takes milliseconds. If it is not set, the store does so on a direct connection of its own. A store at a URL
-     *     always does.
+     *     takes milliseconds. A store at a URL always does.
      * @param ownConnections Whether the store logs in as the application's pool does, so that the application cannot
      *     take its connections. Otherwise it borrows from the pool. True unless CRaC is on the class path.
+     * @param listenIfPossible Unless 'notifications' is set: whether to have them if the store reaches PostgreSQL on
+     *     connections of its own, without a pooler.
      */
     public record Jdbc(
             @DefaultValue("mandate") String table,
             @DefaultValue("undeclared") Replication replication,
-            boolean notifications,
-            @Nullable Boolean ownConnections) {
+            @DefaultValue("false") boolean notifications,
+            @Nullable Boolean ownConnections,
+            @DefaultValue("true") boolean listenIfPossible) {
         @ConstructorBinding
         public Jdbc {}
 
-        /** With the default for {@code ownConnections}. */
+        /** With the default for {@code ownConnections}, and only the notifications that are asked for. */
         public Jdbc(String table, Replication replication, boolean notifications) {
-            this(table, replication, notifications, null);
+            this(table, replication, notifications, null, false);
         }
     }
 
