@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
 
@@ -17,7 +18,8 @@ public final class Stores {
     /**
      * Opens a store with the providers that the present thread's class loader finds.
      *
-     * @param address such as {@code etcd://localhost:2379}
+     * @param address such as {@code etcd://localhost:2379}. Unless a provider claims them, {@code http} and
+     *     {@code https} mean etcd's API too, as in the variable {@code MANDATE_STORE} of {@code mandate run}
      * @throws IllegalArgumentException if no provider knows such addresses, or if the address is wrong
      */
     public static LeaseStore open(String address) {
@@ -38,11 +40,16 @@ public final class Stores {
         int colon = address.indexOf(':');
         String scheme = address.substring(0, Math.max(0, colon)).toLowerCase(Locale.ROOT);
         List<StoreProvider> providers = providers(adapters);
-        return providers.stream()
-                .filter(provider -> provider.schemes().contains(scheme))
-                .findFirst()
+        return find(scheme, providers)
+                .or(() -> scheme.matches("https?") ? find("etcd", providers) : Optional.empty())
                 .orElseThrow(() -> unknown(scheme, providers))
                 .open(address, timeout);
+    }
+
+    private static Optional<StoreProvider> find(String scheme, List<StoreProvider> providers) {
+        return providers.stream()
+                .filter(provider -> provider.schemes().contains(scheme))
+                .findFirst();
     }
 
     /** The providers that a class loader finds. */

@@ -56,11 +56,7 @@ final class Predecessors {
     }
 
     private CompletableFuture<Void> revoke(String election, Entry entry) {
-        LOG.info(
-                "predecessor-ended election={} candidate={} lease={}",
-                LogText.word(election),
-                LogText.word(entry.value()),
-                Long.toHexString(entry.leaseId()));
+        LOG.info("predecessor-ended election={} key={}", LogText.word(election), LogText.word(entry.key()));
         return store.revoke(entry.leaseId()).toCompletableFuture();
     }
 }

@@ -15,6 +15,8 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.TermRecord;
 import io.mandate.election.spi.StoredElections;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.Stores;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -196,5 +198,14 @@ class EmbeddedElectionTest {
                         Election.on(here).name(name).ttl(Duration.ofMillis(50)).join())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("100");
+    }
+
+    @Test
+    void aStoreOpensByTheUrlThatMandateRunPassesOn() throws Exception {
+        try (EmbeddedNode served = new EmbeddedNode();
+                LeaseStore opened = Stores.open(
+                        served.address(), Duration.ofSeconds(30), getClass().getClassLoader())) {
+            assertThat(opened.guarantees().store()).startsWith("Mandate at http://");
+        }
     }
 }
