@@ -24,7 +24,7 @@ enum PlantedStoreMistake {
     SNAPSHOT_WITHOUT_SESSIONS(11, "keyspace.state.StateBuilder", "addAnswer", Nothing.class, "S4"),
     SNAPSHOT_WITHOUT_MEMBERS(3, "keyspace.state.StateBuilder", "addMember", Nothing.class, "S4"),
     EVENTS_DROPPED_WHEN_A_WATCH_IS_SLOW(10, "server.watch.WatchHub", "unsyncAll", Nothing.class, "S5"),
-    RENEWAL_WITHOUT_EFFECT(6, "server.lease.LeaseClock", "renew", LongAgo.class, "L1"),
+    RENEWAL_WITHOUT_EFFECT(6, "server.lease.LeaseClock", "renew", RenewedLongAgo.class, "L1"),
     SUSPENSION_OF_THE_LEADER_COUNTED(10, "server.lease.SuspensionAwareClock", "read", AsPlanned.class, "L3"),
     LEASE_NOT_GIVEN_ITS_WHOLE_TIME_BY_THE_NEXT_LEADER(16, "server.lease.LeaseClock", "start", LongAgo.class, "L4"),
 
@@ -159,6 +159,16 @@ enum PlantedStoreMistake {
         @Advice.OnMethodEnter
         @SuppressWarnings("UnusedVariable")
         static void called(@Advice.Argument(value = 1, readOnly = false) long nowNanos) {
+            nowNanos -= 500_000_000;
+        }
+    }
+
+    static final class RenewedLongAgo {
+        private RenewedLongAgo() {}
+
+        @Advice.OnMethodEnter
+        @SuppressWarnings("UnusedVariable")
+        static void called(@Advice.Argument(value = 2, readOnly = false) long nowNanos) {
             nowNanos -= 500_000_000;
         }
     }
