@@ -24,7 +24,7 @@
     <module>server/keyspace</module>
     <module>server/raft</module>
     <module>common/tls</module>
-    <module>verify/postgres</module>
+    <module>verify/fixtures/postgres</module>
     <module>library/election</module>
     <module>library/testkit</module>
     <module>library/election-tests</module>
@@ -54,10 +54,10 @@
     <module>cli/demo</module>
     <module>cli</module>
     <module>deploy</module>
-    <module>verify/api</module>
-    <module>verify/formats</module>
+    <module>verify/compat/api</module>
+    <module>verify/compat/formats</module>
     <module>verify/system</module>
-    <module>verify/nemesis</module>
+    <module>verify/system/nemesis</module>
     <module>verify/fuzz</module>
     <module>verify/specs</module>
     <module>verify/bench</module>

@@ -1,0 +1,52 @@
+package io.mandate.verify.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Tag("integration")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ReleasesTest {
+    private final Build build = Build.onClassPath();
+
+    ReleasesTest() throws IOException {}
+
+    @ParameterizedTest
+    @EnumSource
+    void whatAReleaseOfferedIsStillOffered(Surface surface, @TempDir Path scratch) throws Exception {
+        Offers present = surface.of(build, scratch);
+        List<String> breaks = new ArrayList<>();
+        for (Path release : releases()) {
+            String baseline = Files.readString(surface.fileIn(release));
+            assertThat(baseline).as("%s", surface.fileIn(release)).isNotBlank();
+            Offers.parse(baseline)
+                    .brokenBy(present)
+                    .forEach(broken -> breaks.add("  " + release.getFileName() + ": " + broken));
+        }
+        if (!breaks.isEmpty()) {
+            fail(
+                    "Programs written for a release would break:%n%s%n%s%nSee verify/compat/api/README.md.",
+                    String.join(System.lineSeparator(), breaks), surface.remedy());
+        }
+    }
+
+    private static List<Path> releases() throws IOException {
+        try (Stream<Path> directories = Files.list(Path.of("released"))) {
+            List<Path> releases =
+                    directories.filter(Files::isDirectory).sorted().toList();
+            assertThat(releases).isNotEmpty();
+            return releases;
+        }
+    }
+}
