@@ -56,6 +56,9 @@
     <module>deploy</module>
     <module>verify/compat/api</module>
     <module>verify/compat/formats</module>
+    <module>verify/docs/report</module>
+    <module>verify/history</module>
+    <module>verify/simulation</module>
     <module>verify/system</module>
     <module>verify/system/nemesis</module>
     <module>verify/fuzz</module>
@@ -223,6 +226,21 @@
       <dependency>
         <groupId>io.mandate</groupId>
         <artifactId>mandate-verify</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-verify-history</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-verify-report</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
+        <artifactId>mandate-verify-simulation</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -20,7 +20,11 @@
   <dependencies>
     <dependency>
       <groupId>io.mandate</groupId>
-      <artifactId>mandate-verify</artifactId>
+      <artifactId>mandate-verify-report</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-verify-simulation</artifactId>
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>

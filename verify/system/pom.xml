@@ -57,10 +57,14 @@
       <artifactId>mandate-fixtures</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-verify-history</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
     </dependency>
-    <!-- Only its verifier is used, which judges histories. That of Lincheck 3 needs an agent in the JVM. -->
+    <!-- The second checker of histories. -->
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>lincheck-jvm</artifactId>
@@ -72,10 +76,10 @@
       <artifactId>HikariCP</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A database in the thread that asks it, for the simulations. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
@@ -177,11 +181,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>net.bytebuddy</groupId>
-      <artifactId>byte-buddy</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
@@ -221,62 +220,11 @@
   </build>
 
   <profiles>
-    <!-- Only the simulations gain from the optimising compiler; in the other tests it takes two fifths of the JVM's
-      processor time. A test that is named would run in both executions. -->
-    <profile>
-      <id>simulations-apart</id>
-      <activation>
-        <property>
-          <name>!it.test</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default</id>
-                <configuration>
-                  <excludes>
-                    <exclude>**/simulation/**</exclude>
-                  </excludes>
-                  <argLine>
-                    @{coverage.jvmOptions} ${test.jvmOptions} ${test.compilerOptions} ${server.jvmOptions}
-                  </argLine>
-                </configuration>
-              </execution>
-              <execution>
-                <id>simulations</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <includes combine.self="override">
-                    <include>**/simulation/**/*Test.java</include>
-                  </includes>
-                  <summaryFile>${project.build.directory}/failsafe-reports/simulations-summary.xml</summaryFile>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Thousands of seeds take half the time in optimised code. Some hundred do not repay the compiler. -->
-    <profile>
-      <id>servers</id>
-      <properties>
-        <test.compilerOptions>-XX:+UseSerialGC</test.compilerOptions>
-      </properties>
-    </profile>
     <!-- As users run them. -->
     <profile>
       <id>long</id>
       <properties>
         <server.jvmOptions />
-        <test.compilerOptions />
       </properties>
     </profile>
   </profiles>
