@@ -1,5 +1,15 @@
 package io.mandate.verify.simulation;
 
+import io.mandate.verify.simulation.election.ElectionSimulation;
+import io.mandate.verify.simulation.election.PlantedElectionFault;
+import io.mandate.verify.simulation.lease.EarlyTakeOvers;
+import io.mandate.verify.simulation.lease.SimulatedLeases;
+import io.mandate.verify.simulation.load.LoadSimulation;
+import io.mandate.verify.simulation.lock.LockSimulation;
+import io.mandate.verify.simulation.partition.PartitionSimulation;
+import io.mandate.verify.simulation.partition.PlantedPartitionFault;
+import io.mandate.verify.simulation.schedule.ScheduleSimulation;
+import io.mandate.verify.simulation.shared.Outcome;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;

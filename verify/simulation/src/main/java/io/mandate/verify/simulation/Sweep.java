@@ -2,6 +2,8 @@ package io.mandate.verify.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.mandate.verify.simulation.shared.Outcome;
+import io.mandate.verify.simulation.shared.Trace;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;

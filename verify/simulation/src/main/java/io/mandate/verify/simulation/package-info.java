@@ -1,6 +1,6 @@
 /**
- * The election library as it is, on simulated processes and a simulated store, with its guards of files and of
- * databases: one thread, one seed, everything that may go wrong.
+ * The command line of the simulations. Each simulation has a package below this one, and runs the product's code on one
+ * thread, with all events and faults drawn from one seed.
  */
 @NullMarked
 package io.mandate.verify.simulation;

@@ -2,6 +2,10 @@ package io.mandate.verify.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.verify.simulation.lease.EarlyTakeOvers;
+import io.mandate.verify.simulation.lease.KeptConnections;
+import io.mandate.verify.simulation.shared.Outcome;
+import io.mandate.verify.simulation.shared.Trace;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;

@@ -1,5 +1,9 @@
 package io.mandate.verify.simulation;
 
+import io.mandate.verify.simulation.election.ElectionSimulation;
+import io.mandate.verify.simulation.load.LoadSimulation;
+import io.mandate.verify.simulation.lock.LockSimulation;
+import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -2,6 +2,13 @@ package io.mandate.verify.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.verify.simulation.election.ElectionSimulation;
+import io.mandate.verify.simulation.election.PlantedElectionFault;
+import io.mandate.verify.simulation.lease.SimulatedLeases;
+import io.mandate.verify.simulation.load.LoadSimulation;
+import io.mandate.verify.simulation.lock.LockSimulation;
+import io.mandate.verify.simulation.partition.PartitionSimulation;
+import io.mandate.verify.simulation.partition.PlantedPartitionFault;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

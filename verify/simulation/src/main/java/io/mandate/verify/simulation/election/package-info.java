@@ -1,0 +1,5 @@
+/** The simulation of elections. */
+@NullMarked
+package io.mandate.verify.simulation.election;
+
+import org.jspecify.annotations.NullMarked;
