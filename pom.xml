@@ -24,6 +24,7 @@
     <module>server/keyspace</module>
     <module>server/raft</module>
     <module>common/tls</module>
+    <module>verify/fixtures/http</module>
     <module>verify/fixtures/postgres</module>
     <module>library/election</module>
     <module>library/testkit</module>

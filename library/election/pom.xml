@@ -49,6 +49,12 @@
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-test-http</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-test-postgres</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,9 +1,9 @@
 package io.mandate.election.guard.http;
 
-import static io.mandate.election.guard.http.ConditionalObjectServer.DROP;
-import static io.mandate.election.guard.http.ConditionalObjectServer.LOSE_ANSWER;
-import static io.mandate.election.guard.http.ConditionalObjectServer.appliedButStatus;
-import static io.mandate.election.guard.http.ConditionalObjectServer.status;
+import static io.mandate.fixtures.http.ObjectServer.DROP;
+import static io.mandate.fixtures.http.ObjectServer.LOSE_ANSWER;
+import static io.mandate.fixtures.http.ObjectServer.appliedButStatus;
+import static io.mandate.fixtures.http.ObjectServer.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -16,6 +16,7 @@ import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.fixtures.http.ObjectServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -48,13 +49,13 @@ class LostAnswerTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Term term = FixedTerm.of(5);
-    private ConditionalObjectServer server;
+    private ObjectServer server;
     private ObjectGuard guard;
     private URI uri;
 
     @BeforeEach
     void start() throws Exception {
-        server = new ConditionalObjectServer();
+        server = new ObjectServer();
         uri = server.uri("bucket/ledger");
         guard = ObjectGuard.on(client).build(uri);
         guard.update(term, ObjectGuardTest::plusOne);
@@ -194,7 +195,7 @@ class LostAnswerTest {
      */
     @Test
     void aLateCopyThatOvertakesItsRepetitionIsNotDoneTwice() throws Exception {
-        CompletableFuture<ConditionalObjectServer.Arrived> late = new CompletableFuture<>();
+        CompletableFuture<ObjectServer.Arrived> late = new CompletableFuture<>();
         server.faults.add((exchange, put) -> {
             late.complete(put);
             return false;

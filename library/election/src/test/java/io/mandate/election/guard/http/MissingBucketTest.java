@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.mandate.election.guard.GuardException;
-import java.io.IOException;
+import io.mandate.fixtures.http.ObjectServer;
 import java.net.http.HttpClient;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,12 +13,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MissingBucketTest {
     @AutoClose
-    private final ConditionalObjectServer server;
+    private final ObjectServer server;
 
     private final ObjectGuard guard;
 
-    MissingBucketTest() throws IOException {
-        server = new ConditionalObjectServer();
+    MissingBucketTest() {
+        server = new ObjectServer();
         guard = ObjectGuard.on(HttpClient.newHttpClient()).build(server.uri("bucket/manifest"));
     }
 

@@ -16,6 +16,7 @@ import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.WrongElectionException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.fixtures.http.ObjectServer;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,13 +40,13 @@ class ObjectGuardTest {
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final Term term = FixedTerm.of(5);
-    private ConditionalObjectServer server;
+    private ObjectServer server;
     private ObjectGuard guard;
     private URI uri;
 
     @BeforeEach
     void start() throws Exception {
-        server = new ConditionalObjectServer();
+        server = new ObjectServer();
         uri = server.uri("bucket/ledger");
         guard = ObjectGuard.on(client).build(uri);
     }
@@ -157,7 +158,7 @@ class ObjectGuardTest {
 
     @Test
     void whatIsStoredIsTheContentWhereEachWriteHasItsETag() throws Exception {
-        server.tags = ConditionalObjectServer.Tags.COUNTER;
+        server.tags = ObjectServer.Tags.COUNTER;
         ObjectGuard plain = ObjectGuard.on(client)
                 .etags(ETags.OF_WRITE)
                 .metadataPrefix("X-Mandate-")
@@ -182,9 +183,9 @@ class ObjectGuardTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = ConditionalObjectServer.Tags.class,
+            value = ObjectServer.Tags.class,
             names = {"WEAK", "UNQUOTED", "NONE"})
-    void anObjectWithoutAStrongETagIsRefused(ConditionalObjectServer.Tags tags) {
+    void anObjectWithoutAStrongETagIsRefused(ObjectServer.Tags tags) {
         server.tags = tags;
         server.plant("bucket/ledger", "a", Map.of());
 
@@ -257,7 +258,7 @@ class ObjectGuardTest {
                         "Authorization",
                         request.copy().build().method() + (body.hasRemaining() && body.isReadOnly() ? " body" : "")))
                 .build(uri);
-        server.faults.add(ConditionalObjectServer.DROP);
+        server.faults.add(ObjectServer.DROP);
 
         signing.write(term, Expected.absent(), A);
 
@@ -374,7 +375,7 @@ class ObjectGuardTest {
 
     @Test
     void aGuardThatStoresContentAsItIsDoesNoOperationsAndForgetsNone() {
-        server.tags = ConditionalObjectServer.Tags.COUNTER;
+        server.tags = ObjectServer.Tags.COUNTER;
         ObjectGuard plain = ObjectGuard.on(client).etags(ETags.OF_WRITE).build(uri);
         assertThatThrownBy(() -> plain.once(term, "invoice-7", draft -> ""))
                 .isInstanceOf(UnsupportedOperationException.class)

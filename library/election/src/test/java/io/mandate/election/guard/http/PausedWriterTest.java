@@ -8,6 +8,7 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.fixtures.http.ObjectServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -38,12 +39,12 @@ class PausedWriterTest {
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private ConditionalObjectServer server;
+    private ObjectServer server;
     private URI uri;
 
     @BeforeEach
     void start() throws Exception {
-        server = new ConditionalObjectServer();
+        server = new ObjectServer();
         uri = server.uri("bucket/ledger");
     }
 
@@ -54,8 +55,7 @@ class PausedWriterTest {
     }
 
     private ObjectGuard guard(ETags etags) {
-        server.tags =
-                etags == ETags.OF_CONTENT ? ConditionalObjectServer.Tags.MD5 : ConditionalObjectServer.Tags.COUNTER;
+        server.tags = etags == ETags.OF_CONTENT ? ObjectServer.Tags.MD5 : ObjectServer.Tags.COUNTER;
         return ObjectGuard.on(client).etags(etags).build(uri);
     }
 

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.GuardException;
-import io.mandate.election.guard.http.ConditionalObjectServer.Tags;
+import io.mandate.fixtures.http.ObjectServer;
+import io.mandate.fixtures.http.ObjectServer.Tags;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -25,12 +26,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class PreconditionProofTest {
     private final HttpClient client = HttpClient.newHttpClient();
-    private ConditionalObjectServer server;
+    private ObjectServer server;
     private URI probe;
 
     @BeforeEach
     void start() throws Exception {
-        server = new ConditionalObjectServer();
+        server = new ObjectServer();
         probe = server.uri("bucket/probe");
     }
 
@@ -119,7 +120,7 @@ class PreconditionProofTest {
     @Test
     void aBrokenConnectionDoesNotEndTheProof() {
         verify(ETags.OF_CONTENT);
-        server.faults.add(ConditionalObjectServer.DROP);
+        server.faults.add(ObjectServer.DROP);
 
         verify(ETags.OF_CONTENT);
         assertThat(server.faults).isEmpty();
