@@ -3,12 +3,13 @@ package io.mandate.testkit;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
  * Waits, in real time, for something that other threads or processes cause. The limit only ends a test that would wait
  * for ever, so it is generous: no test should depend on how fast a machine is. In virtual time, use
- * {@link io.mandate.testkit.time.VirtualTime#runUntil(java.util.function.BooleanSupplier, Duration)} instead.
+ * {@link io.mandate.testkit.time.VirtualTime#runUntil(BooleanSupplier, Duration)} instead.
  *
  * <pre>{@code
  * eventually("two candidates wait", () -> election.candidates().get(), waiting -> waiting.size() == 2);
@@ -19,6 +20,8 @@ public final class Eventually {
     public static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static final long POLL_NANOS = 2_000_000;
+
+    private static final long COSTLY_POLL_NANOS = 50_000_000;
 
     private Eventually() {}
 
@@ -64,6 +67,27 @@ public final class Eventually {
                 throw new AssertionError("interrupted while waiting: " + what + "; last seen: " + value);
             }
         }
+    }
+
+    /**
+     * Waits until a condition holds or the limit has passed, for a caller that goes on in both cases. The condition is
+     * tested only every 50 ms, so it may be costly.
+     *
+     * @return whether the condition held in time
+     * @throws IllegalStateException if the thread is interrupted
+     */
+    public static boolean holdsWithin(Duration limit, BooleanSupplier condition) {
+        long startNanos = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - startNanos >= limit.toNanos()) {
+                return false;
+            }
+            LockSupport.parkNanos(COSTLY_POLL_NANOS);
+            if (Thread.currentThread().isInterrupted()) {
+                throw new IllegalStateException("interrupted while waiting");
+            }
+        }
+        return true;
     }
 
     private static <T> T call(String what, Callable<T> read) {

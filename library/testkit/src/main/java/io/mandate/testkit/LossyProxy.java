@@ -1,20 +1,28 @@
 package io.mandate.testkit;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between a client and a server, and loses answers: it sometimes breaks a connection instead of passing on what
- * the server has sent. The client cannot know whether its request took effect. Thread-safe.
+ * A TCP proxy between a client and a server, with the faults of a network. It loses answers, by breaking a connection
+ * instead of passing on what the server has sent, so that the client cannot know whether its request took effect. It
+ * can also silence, close, reset and partition its connections. Thread-safe.
  *
  * <pre>{@code
  * try (LossyProxy proxy = new LossyProxy(server.address(), 0.1)) {
@@ -23,14 +31,29 @@ import java.util.concurrent.ThreadLocalRandom;
  * }</pre>
  */
 public final class LossyProxy implements AutoCloseable {
-    private static final int BUFFER_BYTES = 8_192;
+    private static final int BUFFER_BYTES = 65_536;
+
+    /** Every proxy loses the same answers, so that a failed test can be repeated. */
+    private static final long SEED = 0;
+
+    /** An end of a connection. */
+    public enum Side {
+        /** The end at the client. */
+        CLIENT,
+        /** The end at the server. */
+        SERVER
+    }
 
     private final InetSocketAddress server;
     private final double lost;
     private final ServerSocket port;
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private final Set<Socket> silent = ConcurrentHashMap.newKeySet();
-    private volatile boolean closed;
+    private final Random random = new Random(SEED);
+    private final Set<Link> open = ConcurrentHashMap.newKeySet();
+    private final AtomicReference<@Nullable Predicate<String>> requestToLeaveUnanswered = new AtomicReference<>();
+    private volatile CompletableFuture<Boolean> healed = CompletableFuture.completedFuture(true);
+    private volatile boolean heldBack;
+    private volatile boolean lostAnAnswer;
+    private volatile boolean tunnels;
 
     /**
      * Opens a port on the loopback interface.
@@ -44,7 +67,12 @@ public final class LossyProxy implements AutoCloseable {
         this.server = server;
         this.lost = lost;
         this.port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        start("accept", this::accept);
+        start(this::accept);
+    }
+
+    /** Opens a proxy to a port of the loopback interface. It has no fault until a method asks for one. */
+    public static LossyProxy to(int serverPort) throws IOException {
+        return new LossyProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort), 0);
     }
 
     /** Where clients connect to. */
@@ -52,80 +80,231 @@ public final class LossyProxy implements AutoCloseable {
         return new InetSocketAddress(port.getInetAddress(), port.getLocalPort());
     }
 
+    /** Returns the port of {@link #address}. */
+    public int port() {
+        return port.getLocalPort();
+    }
+
+    /** Acts as an HTTP proxy from now on: each {@code CONNECT} gets a tunnel to the server, whichever host it names. */
+    public void grantTunnels() {
+        tunnels = true;
+    }
+
+    /**
+     * Passes on the next request that matches, and breaks its connection when the server answers.
+     *
+     * @param request is given the bytes of each read from a client, as ISO 8859-1
+     */
+    public void loseAnswerTo(Predicate<String> request) {
+        requestToLeaveUnanswered.set(request);
+    }
+
+    /** Returns whether a connection was broken in place of an answer. */
+    public boolean hasLostAnAnswer() {
+        return lostAnAnswer;
+    }
+
+    /** Returns whether a connection is open, on at least one side. */
+    public boolean hasConnections() {
+        return !open.isEmpty();
+    }
+
     /**
      * From now on nothing passes on the connections that are open, and no side learns of their end, as after a firewall
      * has forgotten them. New connections work.
      */
     public void silenceConnections() {
-        silent.addAll(open);
+        open.forEach(link -> link.silent = true);
     }
 
     /** Closes the connections that are open, on both sides. New connections work. */
     public void breakConnections() {
-        List.copyOf(open).forEach(this::end);
-    }
-
-    private static void start(String name, Runnable task) {
-        Thread thread = new Thread(task, "mandate-lossy-proxy-" + name);
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private void accept() {
-        while (!closed) {
-            try {
-                Socket client = port.accept();
-                open.add(client);
-                Socket toServer = new Socket(server.getAddress(), server.getPort());
-                open.add(toServer);
-                start("requests", () -> pass(client, toServer, 0));
-                start("answers", () -> pass(toServer, client, lost));
-            } catch (IOException refusedOrClosed) {
-                // The client notices it; others are accepted until the port is closed.
-            }
+        for (Link link : List.copyOf(open)) {
+            open.remove(link);
+            link.close();
         }
     }
 
-    private void pass(Socket from, Socket to, double breaks) {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        try {
-            InputStream in = from.getInputStream();
-            OutputStream out = to.getOutputStream();
-            for (int bytes = in.read(buffer); bytes >= 0; bytes = in.read(buffer)) {
-                if (silent.contains(from)) {
-                    continue;
-                }
-                if (ThreadLocalRandom.current().nextDouble() < breaks) {
-                    break;
-                }
-                out.write(buffer, 0, bytes);
-                out.flush();
-            }
-        } catch (IOException broken) {
-            // Either side has closed the connection.
+    /**
+     * Sends a TCP reset to these sides of each open connection. A side that is not named stays open until
+     * {@link #finishResets}, and what it sends is lost. New connections work.
+     */
+    public void resetConnections(Side... sides) {
+        List.copyOf(open).forEach(link -> link.reset(sides));
+    }
+
+    /** Resets both sides of the connections that were reset or silenced, and returns whether there were any. */
+    public boolean finishResets() {
+        List<Link> silent = open.stream().filter(link -> link.silent).toList();
+        for (Link link : silent) {
+            link.reset(Side.values());
+            open.remove(link);
         }
-        if (!silent.contains(from)) {
-            end(from);
-            end(to);
+        return !silent.isEmpty();
+    }
+
+    /**
+     * Holds back all bytes, new connections and ends of connections until {@link #heal}. They are delivered then, as
+     * TCP does after a network partition, so an old request can arrive late.
+     */
+    public synchronized void partition() {
+        if (healed.isDone()) {
+            heldBack = false;
+            healed = new CompletableFuture<>();
         }
     }
 
-    private void end(Socket socket) {
-        open.remove(socket);
-        try {
-            socket.close();
-        } catch (IOException broken) {
-            // It is closed all the same.
-        }
+    /** Ends a {@link #partition}, and returns whether it has held anything back. */
+    public synchronized boolean heal() {
+        healed.complete(true);
+        return heldBack;
     }
 
     /** Breaks all connections. */
     @Override
     public void close() throws IOException {
-        closed = true;
         port.close();
-        for (Socket socket : open) {
+        breakConnections();
+        heal();
+    }
+
+    private static void start(Runnable task) {
+        Thread thread = new Thread(task, "mandate-lossy-proxy");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void accept() {
+        while (!port.isClosed()) {
+            try {
+                Socket client = port.accept();
+                start(() -> serve(new Link(client)));
+            } catch (IOException abortedOrClosed) {
+                // Other clients are accepted until the port is closed.
+            }
+        }
+    }
+
+    private void serve(Link link) {
+        awaitHealing();
+        try {
+            link.connect();
+        } catch (IOException serverIsDown) {
+            link.close();
+            return;
+        }
+        open.add(link);
+        if (port.isClosed()) {
+            link.close();
+        }
+        CompletableFuture<Void> answers = CompletableFuture.runAsync(() -> pass(link, Side.SERVER), LossyProxy::start);
+        pass(link, Side.CLIENT);
+        answers.join();
+        if (!link.silent) {
+            open.remove(link);
+        }
+    }
+
+    private void pass(Link link, Side sender) {
+        Socket to = link.socket(sender == Side.CLIENT ? Side.SERVER : Side.CLIENT);
+        byte[] buffer = new byte[BUFFER_BYTES];
+        try {
+            InputStream in = link.socket(sender).getInputStream();
+            for (int bytes = in.read(buffer); bytes >= 0; bytes = in.read(buffer)) {
+                if (link.silent) {
+                    continue;
+                }
+                if (sender == Side.CLIENT) {
+                    inspectRequest(link, buffer, bytes);
+                } else if (link.losesNextAnswer || random.nextDouble() < lost) {
+                    lostAnAnswer = true;
+                    break;
+                }
+                awaitHealing();
+                to.getOutputStream().write(buffer, 0, bytes);
+            }
+        } catch (IOException broken) {
+            // Either side has closed the connection.
+        }
+        awaitHealing();
+        if (!link.silent) {
+            // This ends the other direction too, after it has delivered what a partition has held back.
+            end(to);
+        }
+    }
+
+    private void inspectRequest(Link link, byte[] buffer, int bytes) {
+        Predicate<String> wanted = requestToLeaveUnanswered.get();
+        if (wanted != null
+                && wanted.test(new String(buffer, 0, bytes, ISO_8859_1))
+                && requestToLeaveUnanswered.compareAndSet(wanted, null)) {
+            link.losesNextAnswer = true;
+        }
+    }
+
+    private void awaitHealing() {
+        CompletableFuture<Boolean> present = healed;
+        if (!present.isDone()) {
+            heldBack = true;
+            present.join();
+        }
+    }
+
+    private static void end(Socket socket) {
+        try {
             socket.close();
+        } catch (IOException broken) {
+            // The socket is closed all the same.
+        }
+    }
+
+    /** One connection through the proxy. */
+    private final class Link {
+        private final Socket client;
+        private final Socket toServer = new Socket();
+
+        /** True if neither side learns anything more from the other. */
+        volatile boolean silent;
+
+        volatile boolean losesNextAnswer;
+
+        Link(Socket client) {
+            this.client = client;
+        }
+
+        Socket socket(Side side) {
+            return side == Side.CLIENT ? client : toServer;
+        }
+
+        void connect() throws IOException {
+            toServer.connect(new InetSocketAddress(server.getAddress(), server.getPort()));
+            toServer.setTcpNoDelay(true);
+            client.setTcpNoDelay(true);
+            if (tunnels) {
+                // A client sends nothing after the head of its CONNECT until it is answered, so no byte is swallowed.
+                BufferedReader head = new BufferedReader(new InputStreamReader(client.getInputStream(), ISO_8859_1));
+                for (String line = head.readLine(); line != null && !line.isEmpty(); ) {
+                    line = head.readLine();
+                }
+                client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(ISO_8859_1));
+            }
+        }
+
+        void reset(Side... sides) {
+            silent = true;
+            for (Side side : sides) {
+                try (Socket socket = socket(side)) {
+                    // Closing then sends RST in place of FIN.
+                    socket.setSoLinger(true, 0);
+                } catch (IOException alreadyClosed) {
+                    // Nothing is left to reset.
+                }
+            }
+        }
+
+        void close() {
+            end(client);
+            end(toServer);
         }
     }
 }

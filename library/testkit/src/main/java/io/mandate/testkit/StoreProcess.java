@@ -1,20 +1,25 @@
 package io.mandate.testkit;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server of the store under test, in a process of its own, which can die and freeze. Its data and its output are in a
- * directory that is deleted when this is closed. Not thread-safe.
+ * directory that is deleted when this is closed, unless the caller has chosen the places. Not thread-safe.
  *
  * <pre>{@code
  * int port = StoreProcess.freePort();
  * try (StoreProcess server = StoreProcess.start(directory -> List.of("storeserver", "--data", directory.toString()))) {
- *     eventually("the server answers", () -> server.isAlive() && answers(port));
+ *     server.await("the server answers", Eventually.LIMIT, () -> answers(port));
  *     server.kill();
  *     server.restart();
  * }
@@ -29,21 +34,32 @@ public final class StoreProcess implements AutoCloseable {
         List<String> in(Path directory) throws IOException;
     }
 
-    private final Path directory;
     private final ProcessBuilder builder;
+    private final Path log;
+    private final @Nullable Path ownDirectory;
     private Process process;
 
-    private StoreProcess(Command command) throws IOException {
-        directory = Files.createTempDirectory("mandate-store");
-        builder = new ProcessBuilder(command.in(directory))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-        process = builder.start();
+    private StoreProcess(ProcessBuilder builder, Path log, @Nullable Path ownDirectory) throws IOException {
+        this.builder = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        this.log = log;
+        this.ownDirectory = ownDirectory;
+        this.process = this.builder.start();
     }
 
     /** Starts a server, and does not wait until it answers. */
     public static StoreProcess start(Command command) throws IOException {
-        return new StoreProcess(command);
+        Path directory = Files.createTempDirectory("mandate-store");
+        return new StoreProcess(new ProcessBuilder(command.in(directory)), directory.resolve("log"), directory);
+    }
+
+    /**
+     * Starts a server that needs an environment or a directory of the caller's choice. Closing deletes none of its
+     * files.
+     *
+     * @param log the file to which the output is appended
+     */
+    public static StoreProcess start(ProcessBuilder builder, Path log) throws IOException {
+        return new StoreProcess(builder, log, null);
     }
 
     /**
@@ -56,7 +72,35 @@ public final class StoreProcess implements AutoCloseable {
 
     /** The file with what the server has printed. */
     public Path log() {
-        return directory.resolve("log");
+        return log;
+    }
+
+    /** Returns what the server has printed so far, as UTF-8. */
+    public String output() {
+        try {
+            return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /** Returns the present process, for its id and its exit code. A restart replaces it. */
+    public Process process() {
+        return process;
+    }
+
+    /**
+     * Waits until a condition holds, for example that the server answers.
+     *
+     * @param what the condition in words, for the failure
+     * @throws IllegalStateException with the server's output if the server ends first
+     * @throws AssertionError as {@link Eventually#eventually(String, Callable)}
+     */
+    public void await(String what, Duration limit, Callable<Boolean> condition) {
+        Eventually.eventually(what, limit, () -> !isAlive() || condition.call(), done -> done);
+        if (!isAlive()) {
+            throw new IllegalStateException("the server has ended before " + what + ":\n" + output());
+        }
     }
 
     /** Whether the process runs. A test that waits for an answer should look, because a dead server never answers. */
@@ -107,7 +151,10 @@ public final class StoreProcess implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        try (Stream<Path> files = Files.walk(directory)) {
+        if (ownDirectory == null) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(ownDirectory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -14,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AutoClose;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The suite on a guarded table of a database. */
@@ -23,8 +26,7 @@ abstract class JdbcGuardConformance extends GuardConformance<Connection> {
 
     private final String table = "ledger_" + TABLES.incrementAndGet();
 
-    @AutoClose
-    private final BreakingRelay relay = new BreakingRelay();
+    private @Nullable LossyProxy proxy;
 
     /** The same for all tests. */
     abstract DataSource database();
@@ -33,6 +35,13 @@ abstract class JdbcGuardConformance extends GuardConformance<Connection> {
     abstract DataSource databaseAt(int port);
 
     abstract int port();
+
+    @AfterEach
+    void closeProxy() throws IOException {
+        if (proxy != null) {
+            proxy.close();
+        }
+    }
 
     @BeforeEach
     void createTables() throws SQLException {
@@ -69,9 +78,30 @@ abstract class JdbcGuardConformance extends GuardConformance<Connection> {
 
     @Override
     protected Guard<Connection> openLosingAnAnswer() throws IOException {
-        return JdbcGuard.on(relay.breakingAtCommit(databaseAt(relay.start(port()))))
-                .resource(table)
-                .build();
+        proxy = LossyProxy.to(port());
+        return JdbcGuard.on(losingAnswerToCommit(proxy)).resource(table).build();
+    }
+
+    /** Returns a data source that leads through the proxy, and tells the proxy when the commit is sent. */
+    private DataSource losingAnswerToCommit(LossyProxy through) {
+        DataSource proxied = databaseAt(through.port());
+        ClassLoader loader = getClass().getClassLoader();
+        return (DataSource) Proxy.newProxyInstance(loader, new Class<?>[] {DataSource.class}, (source, get, none) -> {
+            Connection connection = proxied.getConnection();
+            // H2 prepares its COMMIT by a request of its own at the first use.
+            connection.setAutoCommit(false);
+            connection.commit();
+            return Proxy.newProxyInstance(loader, new Class<?>[] {Connection.class}, (self, method, arguments) -> {
+                if (method.getName().equals("commit")) {
+                    through.loseAnswerTo(request -> true);
+                }
+                try {
+                    return method.invoke(connection, arguments);
+                } catch (InvocationTargetException thrown) {
+                    throw thrown.getCause();
+                }
+            });
+        });
     }
 
     @Override

@@ -26,7 +26,7 @@ record PlainObjectLedger(HttpClient client, URI uri, RequestSigner signer) imple
     public boolean append(Term term, Snapshot seen, String line) throws IOException, InterruptedException {
         byte[] body = seen.with(line).getBytes(StandardCharsets.UTF_8);
         HttpRequest put = signed(HttpRequest.newBuilder(uri).PUT(HttpRequest.BodyPublishers.ofByteArray(body)), body);
-        return client.send(put, HttpResponse.BodyHandlers.discarding()).statusCode() == OK;
+        return client.send(put, HttpResponse.BodyHandlers.discarding()).statusCode() / 100 == OK / 100;
     }
 
     private HttpRequest signed(HttpRequest.Builder request, byte[] body) {

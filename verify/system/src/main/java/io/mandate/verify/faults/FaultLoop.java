@@ -1,12 +1,13 @@
 package io.mandate.verify.faults;
 
+import static io.mandate.testkit.Eventually.holdsWithin;
+
 import io.mandate.verify.history.ClientOperation;
 import io.mandate.verify.history.ClientOperation.Outcome;
 import io.mandate.verify.history.ClientOperation.Write;
 import io.mandate.verify.history.History;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,7 @@ public final class FaultLoop {
 
     /** A slow machine takes longer, and the run proves as much. */
     private void awaitFloor(CheckedLoad load, long startNanos) {
-        Waits.until(
+        holdsWithin(
                 FLOOR_TIMEOUT,
                 () -> load.hasAcknowledgedSince(startNanos) && load.acknowledged() >= options.acknowledgedFloor());
     }

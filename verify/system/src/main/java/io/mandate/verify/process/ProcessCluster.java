@@ -5,8 +5,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.StatusRequest;
 import io.mandate.etcdapi.StatusResponse;
+import io.mandate.fixtures.ServedStore;
+import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +60,6 @@ public final class ProcessCluster implements AutoCloseable {
     private final int size;
     private final @Nullable ClusterCertificates certificates;
     private List<ClusterNode> nodes = List.of();
-    private LoopbackPorts ports;
 
     private ProcessCluster(ServerBinary binary, List<String> hosts, Path directory, List<String> extraFlags) {
         this.binary = binary;
@@ -66,7 +68,6 @@ public final class ProcessCluster implements AutoCloseable {
         this.directory = directory;
         this.extraFlags = extraFlags;
         this.certificates = binary.mutualTls() ? new ClusterCertificates(directory) : null;
-        this.ports = LoopbackPorts.claim(2 * size);
         createNodes();
     }
 
@@ -151,6 +152,19 @@ public final class ProcessCluster implements AutoCloseable {
     /** {@code http://host:port} of every node, in order. */
     public List<String> clientUrls() {
         return nodes.stream().map(ClusterNode::clientUrl).toList();
+    }
+
+    /** Returns this started cluster as a store. Closing the store closes the cluster. */
+    public ServedStore asStore() {
+        ServedStore.FailOver failOver = () -> {
+            int leader = awaitLeader();
+            node(leader).kill9();
+            return () -> restart(leader);
+        };
+        List<Integer> ports =
+                clientUrls().stream().map(url -> URI.create(url).getPort()).toList();
+        String address = "etcd://" + String.join(",", endpoints());
+        return new ServedStore(address, ports, proxies -> "etcd://" + proxies, failOver, this::close);
     }
 
     /**
@@ -238,7 +252,6 @@ public final class ProcessCluster implements AutoCloseable {
     @Override
     public void close() {
         closeNodes();
-        ports.close();
         if (System.getProperty(KEEP_PROPERTY) == null) {
             ClusterNode.deleteRecursively(directory);
         }
@@ -254,12 +267,9 @@ public final class ProcessCluster implements AutoCloseable {
                 if (attempt == PORT_ATTEMPTS || !lostItsPort()) {
                     throw e;
                 }
-                // A program that does not use the lock file took a port between the check and the start.
+                // Another program took a port between the check and the start.
                 closeNodes();
                 nodes.forEach(ClusterNode::wipe);
-                LoopbackPorts lost = ports;
-                ports = LoopbackPorts.claim(2 * size);
-                lost.close();
                 createNodes();
             }
         }
@@ -290,14 +300,7 @@ public final class ProcessCluster implements AutoCloseable {
         for (int i = 0; i < size; i++) {
             String name = "n" + (i + 1);
             created.add(new ClusterNode(
-                    i,
-                    name,
-                    binary,
-                    directory.resolve(name),
-                    hosts.get(i),
-                    ports.get(2 * i),
-                    ports.get(2 * i + 1),
-                    certificates));
+                    i, name, binary, directory.resolve(name), hosts.get(i), freePort(), freePort(), certificates));
         }
         List<String> flags = new ArrayList<>(List.of(
                 "--initial-cluster",
@@ -312,6 +315,15 @@ public final class ProcessCluster implements AutoCloseable {
         flags.addAll(extraFlags);
         created.forEach(node -> node.useCommonFlags(flags));
         nodes = List.copyOf(created);
+    }
+
+    /** As {@link StoreProcess#freePort}, without a checked exception. */
+    public static int freePort() {
+        try {
+            return StoreProcess.freePort();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void closeNodes() {

@@ -1,8 +1,8 @@
 package io.mandate.verify.process;
 
+import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * One process of a server, from its start to its end, with its log file. Thread-safe.
+ * A {@link StoreProcess} that is never restarted, with what the system tests need beyond it: waits with deadlines, and
+ * the kernel's figures about the process. Thread-safe.
  *
  * <p>Signals are sent to this process' own id. A shutdown hook kills the processes that still run when the JVM ends,
  * and no others.
@@ -38,12 +39,12 @@ public final class ServerProcess implements AutoCloseable {
 
     private final String name;
     private final Process process;
-    private final Path logFile;
+    private final StoreProcess launched;
 
-    private ServerProcess(String name, Process process, Path logFile) {
+    private ServerProcess(String name, StoreProcess launched) {
         this.name = name;
-        this.process = process;
-        this.logFile = logFile;
+        this.launched = launched;
+        this.process = launched.process();
     }
 
     /**
@@ -53,16 +54,13 @@ public final class ServerProcess implements AutoCloseable {
      * @throws UncheckedIOException if the program cannot be run
      */
     public static ServerProcess start(String name, List<String> command, Path workingDirectory, Path logFile) {
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(workingDirectory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(logFile.toFile());
+        ProcessBuilder builder = new ProcessBuilder(command).directory(workingDirectory.toFile());
         // Both servers read flags from such variables; a test must set all flags itself.
         builder.environment().keySet().removeIf(key -> key.startsWith("ETCD_") || key.startsWith("MANDATE_"));
         try {
-            Process process = builder.start();
-            process.getOutputStream().close();
-            ServerProcess started = new ServerProcess(name, process, logFile);
+            Files.write(logFile, new byte[0]);
+            ServerProcess started = new ServerProcess(name, StoreProcess.start(builder, logFile));
+            started.process.getOutputStream().close();
             LIVE.add(started);
             return started;
         } catch (IOException e) {
@@ -79,7 +77,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     public Path logFile() {
-        return logFile;
+        return launched.log();
     }
 
     /** Whether the process has printed the ready line. */
@@ -127,7 +125,7 @@ public final class ServerProcess implements AutoCloseable {
      * {@link #resume()}.
      */
     public void suspend() {
-        signal("STOP");
+        signal(true);
         long deadlineNanos = System.nanoTime() + STOP_DEADLINE.toNanos();
         while (!isStopped()) {
             if (!process.isAlive() || System.nanoTime() - deadlineNanos > 0) {
@@ -163,7 +161,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Sends SIGCONT. */
     public void resume() {
-        signal("CONT");
+        signal(false);
     }
 
     /**
@@ -207,9 +205,8 @@ public final class ServerProcess implements AutoCloseable {
     /** CPU time, user and system, since the start, in seconds. */
     public double cpuSeconds() {
         String stat = procFile("stat");
-        // The second field is the program's name in parentheses, which can contain blanks. utime and stime are fields
-        // 14
-        // and 15.
+        // The second field is the program's name in parentheses, which can contain blanks.
+        // utime and stime are fields 14 and 15.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / CLOCK_TICKS_PER_SECOND;
     }
@@ -244,11 +241,7 @@ public final class ServerProcess implements AutoCloseable {
 
     /** The whole log so far. */
     public String log() {
-        try {
-            return Files.readString(logFile, StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return launched.output();
     }
 
     /** The last lines of the log, with a heading, for the message of a failure. */
@@ -271,23 +264,21 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private void signal(String signal) {
+    private void signal(boolean stop) {
         if (!process.isAlive()) {
             throw new IllegalStateException(name + " has ended" + logTail());
         }
         try {
-            int code = new ProcessBuilder("kill", "-" + signal, Long.toString(pid()))
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-            if (code != 0) {
-                throw new IllegalStateException("kill -" + signal + " " + pid() + " failed");
+            if (stop) {
+                launched.freeze();
+            } else {
+                launched.thaw();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while sending " + signal, e);
+            throw new IllegalStateException("interrupted while sending a signal to " + name, e);
         }
     }
 

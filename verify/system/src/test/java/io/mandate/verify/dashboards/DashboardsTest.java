@@ -2,7 +2,6 @@ package io.mandate.verify.dashboards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.mandate.election.Election;
@@ -11,6 +10,7 @@ import io.mandate.election.Schedule;
 import io.mandate.election.partition.Partition;
 import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.fixtures.http.ScriptedServer;
 import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
@@ -19,9 +19,6 @@ import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.TestedServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,11 +64,11 @@ class DashboardsTest {
     @Test
     void aRunningApplicationAnswersEveryQueryOfItsDashboard() throws Exception {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        HttpServer page = serve(registry);
+        ScriptedServer page = serve(registry);
         try (InMemoryStore store = SimulatedStore.inMemory();
                 ElectionRuntime runtime = ElectionRuntime.create();
                 Prometheus prometheus = Prometheus.scraping(
-                        List.of("127.0.0.1:" + page.getAddress().getPort()), directory)) {
+                        List.of("127.0.0.1:" + page.address().getPort()), directory)) {
             new ElectionMetrics(runtime).bindTo(registry);
             PartitionedWorkload.of(store, "orders", 4)
                     .runtime(runtime)
@@ -99,21 +96,15 @@ class DashboardsTest {
             Dashboard.read("clients.json")
                     .assertAnsweredBy(prometheus, () -> billing.lead().join().close());
         } finally {
-            page.stop(0);
+            page.close();
         }
     }
 
-    private static HttpServer serve(PrometheusMeterRegistry registry) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/metrics", exchange -> {
-            try (exchange) {
-                exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
-                exchange.sendResponseHeaders(200, 0);
-                registry.scrape(exchange.getResponseBody());
-            }
+    private static ScriptedServer serve(PrometheusMeterRegistry registry) {
+        return new ScriptedServer((request, exchange) -> {
+            exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
+            ScriptedServer.reply(exchange, 200, registry.scrape());
         });
-        server.start();
-        return server;
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
 import io.mandate.fixtures.ExternalTool;
-import io.mandate.verify.process.LoopbackPorts;
+import io.mandate.testkit.StoreProcess;
 import io.mandate.verify.process.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -26,12 +26,11 @@ final class Prometheus implements AutoCloseable {
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final LoopbackPorts ports = LoopbackPorts.claim(1);
-    private final String address = "127.0.0.1:" + ports.get(0);
+    private final String address = "127.0.0.1:" + StoreProcess.freePort();
     private final List<String> targets;
     private final ServerProcess process;
 
-    private Prometheus(Path binary, Path directory, List<String> targets) {
+    private Prometheus(Path binary, Path directory, List<String> targets) throws IOException {
         this.targets = targets;
         this.process = ServerProcess.start(
                 "prometheus",
@@ -96,6 +95,5 @@ final class Prometheus implements AutoCloseable {
     @Override
     public void close() {
         process.close();
-        ports.close();
     }
 }

@@ -14,6 +14,9 @@ import io.mandate.election.guard.http.ObjectGuard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
+import io.mandate.fixtures.Ensemble;
+import io.mandate.fixtures.ServedStore;
+import io.mandate.fixtures.http.ObjectServer;
 import io.mandate.postgres.Postgres;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -126,8 +129,8 @@ class DeletedRecordsTest {
     @Test
     void theGuardOfAnObject() throws Exception {
         HttpClient client = HttpClient.newHttpClient();
-        try (ObjectServer server = new ObjectServer()) {
-            URI object = URI.create(server.uri("ledger"));
+        try (ObjectServer server = new ObjectServer(ObjectServer.Tags.COUNTER)) {
+            URI object = server.uri("ledger");
 
             assertReset(
                     url(),
@@ -155,7 +158,7 @@ class DeletedRecordsTest {
     void theGuardOfAFile(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("ledger");
         Path old = directory.resolve("old");
-        try (OtherStore.Running running = OtherStore.ZOOKEEPER.start()) {
+        try (ServedStore running = ServedStore.zooKeeper(Ensemble.start(1))) {
             assertReset(
                     running.address(),
                     () -> new FileLedger(FileGuard.at(file)),

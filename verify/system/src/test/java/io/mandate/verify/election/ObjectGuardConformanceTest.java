@@ -4,24 +4,17 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.http.Content;
 import io.mandate.election.guard.http.ObjectDraft;
 import io.mandate.election.guard.http.ObjectGuard;
+import io.mandate.fixtures.http.ObjectServer;
 import io.mandate.testkit.GuardConformance;
-import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 
 @Tag("integration")
 class ObjectGuardConformanceTest extends GuardConformance<ObjectDraft> {
     private final HttpClient client = HttpClient.newHttpClient();
-    private ObjectServer server;
-
-    @BeforeEach
-    void start() throws IOException {
-        server = new ObjectServer();
-    }
+    private final ObjectServer server = new ObjectServer(ObjectServer.Tags.COUNTER);
 
     @AfterEach
     void stop() {
@@ -29,7 +22,7 @@ class ObjectGuardConformanceTest extends GuardConformance<ObjectDraft> {
     }
 
     private ObjectGuard guard() {
-        return ObjectGuard.on(client).build(URI.create(server.uri("ledger")));
+        return ObjectGuard.on(client).build(server.uri("ledger"));
     }
 
     @Override
@@ -39,7 +32,7 @@ class ObjectGuardConformanceTest extends GuardConformance<ObjectDraft> {
 
     @Override
     protected Guard<ObjectDraft> openLosingAnAnswer() {
-        server.loseAnAnswer();
+        server.faults.add(ObjectServer.LOSE_ANSWER);
         return guard();
     }
 

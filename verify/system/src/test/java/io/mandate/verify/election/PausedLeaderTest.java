@@ -2,6 +2,10 @@ package io.mandate.verify.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.fixtures.ConsulCluster;
+import io.mandate.fixtures.Ensemble;
+import io.mandate.fixtures.ServedStore;
+import io.mandate.fixtures.http.ObjectServer;
 import io.mandate.postgres.Postgres;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.TestedServer;
@@ -39,6 +43,31 @@ class PausedLeaderTest {
     @AutoClose
     private static ObjectServer objects;
 
+    /** Stores that hold elections and do not have the resource that the leaders write. */
+    enum OtherStore {
+        POSTGRESQL(Resource.OBJECT),
+        KUBERNETES(Resource.DATABASE),
+        ZOOKEEPER(Resource.FILE),
+        CONSUL(Resource.OBJECT),
+        DYNAMODB(Resource.FILE);
+
+        final Resource resource;
+
+        OtherStore(Resource resource) {
+            this.resource = resource;
+        }
+
+        ServedStore start() throws Exception {
+            return switch (this) {
+                case POSTGRESQL -> ServedStore.postgres();
+                case KUBERNETES -> ServedStore.kubernetes(Path.of(System.getenv("KUBECONFIG")));
+                case ZOOKEEPER -> ServedStore.zooKeeper(Ensemble.start(1));
+                case CONSUL -> ServedStore.consul(new ConsulCluster(1));
+                case DYNAMODB -> ServedStore.dynamoDb();
+            };
+        }
+    }
+
     private interface Places {
         String named(String name) throws SQLException;
     }
@@ -46,14 +75,14 @@ class PausedLeaderTest {
     @BeforeAll
     static void start() throws IOException {
         cluster = ProcessCluster.of(TestedServer.mandate(), 3, directory).start();
-        objects = new ObjectServer();
+        objects = new ObjectServer(ObjectServer.Tags.COUNTER);
         postgres = Postgres.start();
     }
 
     private static String place(Resource resource, String name) throws SQLException {
         return switch (resource) {
             case FILE -> directory.resolve("ledger-" + name).toString();
-            case OBJECT -> objects.uri("ledger-" + name);
+            case OBJECT -> objects.uri("ledger-" + name).toString();
             case STORE -> "ledgers/" + name;
             case DATABASE -> database();
         };
@@ -128,7 +157,7 @@ class PausedLeaderTest {
     }
 
     private static void assertGuardNeeded(OtherStore store, int rounds) throws Exception {
-        try (OtherStore.Running running = store.start()) {
+        try (ServedStore running = store.start()) {
             assertRefused(running.address(), store.resource, rounds);
             assertAccepted(running.address(), store.resource, rounds);
         }

@@ -16,7 +16,6 @@ import io.mandate.etcdapi.MemberUpdateRequest;
 import io.mandate.etcdapi.StatusResponse;
 import io.mandate.verify.faults.FaultLoop.Fault;
 import io.mandate.verify.process.ClusterNode;
-import io.mandate.verify.process.LoopbackPorts;
 import io.mandate.verify.process.Pause;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.TestedServer;
@@ -230,31 +229,29 @@ class MembersTest {
     private static void move(ProcessCluster cluster, int index) {
         ClusterNode node = cluster.node(index);
         long id = idOf(cluster, index);
-        try (LoopbackPorts ports = LoopbackPorts.claim(1)) {
-            String url = "http://127.0.0.1:" + ports.get(0);
-            stub(cluster)
-                    .memberUpdate(MemberUpdateRequest.newBuilder()
-                            .setID(id)
-                            .addPeerURLs(url)
-                            .build());
-            node.stop(ProcessCluster.STOP_TIMEOUT);
-            cluster.restart(
-                    index,
-                    "--listen-peer-urls",
-                    url,
-                    "--initial-advertise-peer-urls",
-                    url,
-                    "--initial-cluster",
-                    node.name() + "=" + url);
-            assertThat(status(cluster, index).getHeader().getMemberId()).isEqualTo(id);
-            // Back again, to the port that the cluster keeps for the node.
-            stub(cluster)
-                    .memberUpdate(MemberUpdateRequest.newBuilder()
-                            .setID(id)
-                            .addPeerURLs(node.peerUrl())
-                            .build());
-            node.stop(ProcessCluster.STOP_TIMEOUT);
-            cluster.restart(index);
-        }
+        String url = "http://127.0.0.1:" + ProcessCluster.freePort();
+        stub(cluster)
+                .memberUpdate(MemberUpdateRequest.newBuilder()
+                        .setID(id)
+                        .addPeerURLs(url)
+                        .build());
+        node.stop(ProcessCluster.STOP_TIMEOUT);
+        cluster.restart(
+                index,
+                "--listen-peer-urls",
+                url,
+                "--initial-advertise-peer-urls",
+                url,
+                "--initial-cluster",
+                node.name() + "=" + url);
+        assertThat(status(cluster, index).getHeader().getMemberId()).isEqualTo(id);
+        // Back again, to the port that the cluster keeps for the node.
+        stub(cluster)
+                .memberUpdate(MemberUpdateRequest.newBuilder()
+                        .setID(id)
+                        .addPeerURLs(node.peerUrl())
+                        .build());
+        node.stop(ProcessCluster.STOP_TIMEOUT);
+        cluster.restart(index);
     }
 }

@@ -3,7 +3,7 @@ package io.mandate.verify.moving;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.fixtures.ExternalTool;
-import io.mandate.verify.process.LoopbackPorts;
+import io.mandate.testkit.StoreProcess;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.ServerProcess;
 import java.io.IOException;
@@ -35,23 +35,21 @@ class MovingGuideTest {
                 .map(block -> block.group(1))
                 .toList();
         assertThat(steps).hasSize(4);
-        try (LoopbackPorts ports = LoopbackPorts.claim(2)) {
-            install("http://127.0.0.1:" + ports.get(0), "http://127.0.0.1:" + ports.get(1));
-            String before;
-            try (ServerProcess etcd = start("etcd")) {
-                etcd.awaitReadyLine(START);
-                run("etcdctl put /app/a 1; etcdctl put /app/a 2");
-                run("etcdctl put /app/b 3 --lease $(etcdctl lease grant 3600 | cut -d ' ' -f 2)");
-                before = run(READ);
-                run(steps.get(0));
-            }
-            run(steps.get(1));
-            try (ServerProcess mandate = start(steps.get(2))) {
-                mandate.awaitReadyLine(START);
+        install("http://127.0.0.1:" + StoreProcess.freePort(), "http://127.0.0.1:" + StoreProcess.freePort());
+        String before;
+        try (ServerProcess etcd = start("etcd")) {
+            etcd.awaitReadyLine(START);
+            run("etcdctl put /app/a 1; etcdctl put /app/a 2");
+            run("etcdctl put /app/b 3 --lease $(etcdctl lease grant 3600 | cut -d ' ' -f 2)");
+            before = run(READ);
+            run(steps.get(0));
+        }
+        run(steps.get(1));
+        try (ServerProcess mandate = start(steps.get(2))) {
+            mandate.awaitReadyLine(START);
 
-                assertThat(run(steps.get(3))).contains("/app/a", "/app/b");
-                assertThat(run(READ)).contains("\"ModRevision\" : 3").isEqualTo(before);
-            }
+            assertThat(run(steps.get(3))).contains("/app/a", "/app/b");
+            assertThat(run(READ)).contains("\"ModRevision\" : 3").isEqualTo(before);
         }
     }
 

@@ -1,14 +1,14 @@
 package io.mandate.verify.moving;
 
+import static io.mandate.testkit.Eventually.holdsWithin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.server.tls.CertifiedKey;
-import io.mandate.verify.process.LoopbackPorts;
+import io.mandate.testkit.StoreProcess;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.ServerProcess;
 import io.mandate.verify.process.TestedServer;
-import io.mandate.verify.process.Waits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -105,16 +105,15 @@ class SameConfigurationTest {
     @ParameterizedTest
     @EnumSource
     void clientsSeeTheSame(Configuration configuration) throws IOException {
-        try (LoopbackPorts ports = LoopbackPorts.claim(3)) {
-            UnaryOperator<String> filled = text -> text.replace("@CLIENT", "127.0.0.1:" + ports.get(0))
-                    .replace("@PEER", "127.0.0.1:" + ports.get(1))
-                    .replace("@METRICS", "127.0.0.1:" + ports.get(2));
+        List<Integer> ports = List.of(StoreProcess.freePort(), StoreProcess.freePort(), StoreProcess.freePort());
+        UnaryOperator<String> filled = text -> text.replace("@CLIENT", "127.0.0.1:" + ports.get(0))
+                .replace("@PEER", "127.0.0.1:" + ports.get(1))
+                .replace("@METRICS", "127.0.0.1:" + ports.get(2));
 
-            Map<String, String> ofEtcd = observe(TestedServer.etcd(), configuration, filled);
+        Map<String, String> ofEtcd = observe(TestedServer.etcd(), configuration, filled);
 
-            assertThat(ofEtcd).containsEntry("get", "0 k\nv\n");
-            assertThat(observe(TestedServer.mandate(), configuration, filled)).isEqualTo(ofEtcd);
-        }
+        assertThat(ofEtcd).containsEntry("get", "0 k\nv\n");
+        assertThat(observe(TestedServer.mandate(), configuration, filled)).isEqualTo(ofEtcd);
     }
 
     private Map<String, String> observe(ServerBinary server, Configuration configuration, UnaryOperator<String> filled)
@@ -133,7 +132,7 @@ class SameConfigurationTest {
         String curl = "curl -s --noproxy * -m 30 -o /dev/null -w %{http_code} --cacert ca.pem ";
         try (ServerProcess process = ServerProcess.start("node", command, home, home.resolve("log"))) {
             process.awaitReadyLine(START);
-            Waits.until(START, () -> run(home, etcdctl + "put k v").startsWith("0"));
+            holdsWithin(START, () -> run(home, etcdctl + "put k v").startsWith("0"));
             Map<String, String> seen = new LinkedHashMap<>();
             seen.put("get", run(home, etcdctl + "get k"));
             if (configuration == Configuration.COMPOSE) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -123,13 +124,12 @@ class ProcessClusterTest {
 
     @Test
     void claimedPortsAreNotClaimedTwice() {
-        try (LoopbackPorts one = LoopbackPorts.claim(6);
-                LoopbackPorts other = LoopbackPorts.claim(6)) {
-            for (int i = 0; i < 6; i++) {
-                int port = one.get(i);
-                assertThat(List.of(other.get(0), other.get(1), other.get(2), other.get(3), other.get(4), other.get(5)))
-                        .doesNotContain(port);
-            }
+        try (ProcessCluster one = ProcessCluster.of(TestedServer.mandate(), 3, directory);
+                ProcessCluster other = ProcessCluster.of(TestedServer.mandate(), 3, directory)) {
+            assertThat(Stream.concat(one.nodes().stream(), other.nodes().stream())
+                            .flatMap(node -> Stream.of(node.clientUrl(), node.peerUrl())))
+                    .hasSize(12)
+                    .doesNotHaveDuplicates();
         }
     }
 

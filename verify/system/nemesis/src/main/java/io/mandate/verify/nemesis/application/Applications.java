@@ -90,7 +90,7 @@ public final class Applications {
     private Stage stage() throws IOException {
         try {
             if (stage == null) {
-                stage = Stage.around(setup, ServedStore.start(setup.store, scratch), scratch);
+                stage = Stage.around(setup, setup.store.start(scratch), scratch);
             }
             return stage;
         } catch (Exception failed) {

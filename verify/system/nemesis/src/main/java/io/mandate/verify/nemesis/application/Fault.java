@@ -1,6 +1,10 @@
 package io.mandate.verify.nemesis.application;
 
-import io.mandate.verify.process.Waits;
+import static io.mandate.testkit.Eventually.holdsWithin;
+
+import io.mandate.fixtures.ServedStore;
+import io.mandate.testkit.LossyProxy;
+import io.mandate.testkit.LossyProxy.Side;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -54,28 +58,37 @@ enum Fault {
                 fleet.journal.note("the clock of " + victim + " jumps by " + victim.clock.jump(random));
                 yield victim.clock::correct;
             }
-            case STORE_FAILS_OVER -> fleet.stage.store().failOver().begin();
-            case RESET_BOTH_SIDES -> reset(fleet, victim, Relay.Side.SERVER, Relay.Side.CLIENT);
-            case RESET_CLIENT_SIDE -> reset(fleet, victim, Relay.Side.CLIENT);
-            case RESET_STORE_SIDE -> reset(fleet, victim, Relay.Side.SERVER);
+            case STORE_FAILS_OVER -> {
+                ServedStore.Restart restart = fleet.stage.store().failOver().begin();
+                yield () -> {
+                    restart.run();
+                    return true;
+                };
+            }
+            case RESET_BOTH_SIDES -> reset(fleet, victim, Side.SERVER, Side.CLIENT);
+            case RESET_CLIENT_SIDE -> reset(fleet, victim, Side.CLIENT);
+            case RESET_STORE_SIDE -> reset(fleet, victim, Side.SERVER);
         };
     }
 
-    private static Injected reset(Fleet fleet, Instance victim, Relay.Side... sides) {
+    private static Injected reset(Fleet fleet, Instance victim, Side... sides) {
         // A failover may just have closed them all.
-        Waits.until(Fleet.PROGRESS_TIMEOUT, () -> victim.toStore.stream().anyMatch(Relay::hasConnections));
+        holdsWithin(Fleet.PROGRESS_TIMEOUT, () -> victim.toStore.stream().anyMatch(LossyProxy::hasConnections));
         long fromNanos = System.nanoTime();
-        victim.toStore.forEach(relay -> relay.reset(sides));
+        victim.toStore.forEach(proxy -> proxy.resetConnections(sides));
         return () -> {
-            if (List.of(sides).contains(Relay.Side.SERVER)) {
+            if (List.of(sides).contains(Side.SERVER)) {
                 fleet.seemingDeaths.add(new SeemingDeath(victim.name, fromNanos, System.nanoTime()));
             }
-            return victim.toStore.stream().map(Relay::finishResets).toList().contains(true);
+            return victim.toStore.stream()
+                    .map(LossyProxy::finishResets)
+                    .toList()
+                    .contains(true);
         };
     }
 
-    private static Injected cut(List<Relay> relays) {
-        relays.forEach(Relay::cut);
-        return () -> relays.stream().map(Relay::heal).toList().contains(true);
+    private static Injected cut(List<LossyProxy> proxies) {
+        proxies.forEach(LossyProxy::partition);
+        return () -> proxies.stream().map(LossyProxy::heal).toList().contains(true);
     }
 }

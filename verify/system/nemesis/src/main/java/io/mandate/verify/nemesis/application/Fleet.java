@@ -1,12 +1,13 @@
 package io.mandate.verify.nemesis.application;
 
+import static io.mandate.testkit.Eventually.holdsWithin;
+
 import io.mandate.verify.nemesis.rig.Journal;
 import io.mandate.verify.nemesis.rig.Outage;
 import io.mandate.verify.nemesis.rig.Programs;
 import io.mandate.verify.nemesis.worker.Ledgers;
 import io.mandate.verify.nemesis.worker.Worker;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.Waits;
 import io.mandate.verify.result.Result;
 import java.io.Closeable;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class Fleet implements Closeable {
     /** Waits until all instances run, and each resource has been written. */
     void awaitStart() {
         long startNanos = System.nanoTime();
-        Waits.until(
+        holdsWithin(
                 ProcessCluster.READY_TIMEOUT,
                 () -> stalled(startNanos).isEmpty() && events.instances() == NAMES.size());
         requireProgress("at the start");
@@ -67,7 +68,7 @@ final class Fleet implements Closeable {
     /** Each resource must take a write that is sent from now on. */
     void requireProgress(String when) {
         long nowNanos = System.nanoTime();
-        if (Waits.until(PROGRESS_TIMEOUT, () -> stalled(nowNanos).isEmpty())) {
+        if (holdsWithin(PROGRESS_TIMEOUT, () -> stalled(nowNanos).isEmpty())) {
             journal.note("every resource is written " + when);
         } else {
             journal.found("NO_PROGRESS: nobody wrote " + stalled(nowNanos) + " for " + PROGRESS_TIMEOUT.toSeconds()

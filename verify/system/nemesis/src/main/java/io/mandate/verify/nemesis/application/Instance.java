@@ -1,6 +1,7 @@
 package io.mandate.verify.nemesis.application;
 
 import io.mandate.fixtures.PostgresReplicas;
+import io.mandate.testkit.LossyProxy;
 import io.mandate.verify.nemesis.rig.Programs;
 import io.mandate.verify.nemesis.rig.WallClock;
 import io.mandate.verify.nemesis.worker.Ledgers;
@@ -22,8 +23,8 @@ final class Instance implements Closeable {
             "-Dlogback.configurationFile=logging-of-workers.xml");
 
     final String name;
-    final List<Relay> toStore = new ArrayList<>();
-    final Relay toDatabase;
+    final List<LossyProxy> toStore = new ArrayList<>();
+    final LossyProxy toDatabase;
     final WallClock clock;
     private final Stage stage;
     private final Ledgers ledgers;
@@ -35,9 +36,9 @@ final class Instance implements Closeable {
         this.stage = stage;
         this.ledgers = ledgers;
         for (int port : stage.store().ports()) {
-            toStore.add(new Relay(port));
+            toStore.add(LossyProxy.to(port));
         }
-        this.toDatabase = new Relay(stage.database().getPort());
+        this.toDatabase = LossyProxy.to(stage.database().getPort());
         this.clock = new WallClock(
                 stage.scratch().resolve("skew.so"), stage.scratch().resolve("clock-" + name));
         this.process = launch();
@@ -58,9 +59,9 @@ final class Instance implements Closeable {
                 stage.setup().library.name(),
                 ledgers.scenario(),
                 stage.store()
-                        .address()
-                        .apply(toStore.stream().map(Relay::hostAndPort).collect(Collectors.joining(","))),
-                PostgresReplicas.url(toDatabase.hostAndPort()),
+                        .addressAt()
+                        .apply(toStore.stream().map(Instance::hostAndPort).collect(Collectors.joining(","))),
+                PostgresReplicas.url(hostAndPort(toDatabase)),
                 ledgers.directory().toString()));
         return ServerProcess.start(
                 incarnation, command, ledgers.directory(), ledgers.directory().resolve(incarnation + ".log"));
@@ -74,12 +75,16 @@ final class Instance implements Closeable {
         process = launch();
     }
 
+    private static String hostAndPort(LossyProxy proxy) {
+        return "127.0.0.1:" + proxy.port();
+    }
+
     @Override
     public void close() throws IOException {
         process.close();
         toDatabase.close();
-        for (Relay relay : toStore) {
-            relay.close();
+        for (LossyProxy proxy : toStore) {
+            proxy.close();
         }
     }
 

@@ -35,8 +35,7 @@ record LedgerJudge(String resource, Testimony testimony, List<Entry> entries, Re
             requireUnique("TOKEN_TWICE", testimony.terms.stream());
             requireUnique("SLOT_TWICE", entries.stream().map(Entry::slot).filter(slot -> !slot.equals("-")));
             requireOneValidTerm(
-                    setup.store == ServedStore.Kind.POSTGRESQL
-                            && result.all("fired").contains(Fault.STORE_FAILS_OVER.name()),
+                    setup.store == StoreKind.POSTGRESQL && result.all("fired").contains(Fault.STORE_FAILS_OVER.name()),
                     seemingDeaths);
             askLincheck();
         }

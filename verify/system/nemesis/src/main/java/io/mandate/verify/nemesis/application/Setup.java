@@ -9,21 +9,21 @@ import java.util.stream.IntStream;
 
 /** A library on a store. */
 enum Setup {
-    MANDATE(Library.MANDATE, ServedStore.Kind.MANDATE),
-    ETCD(Library.MANDATE, ServedStore.Kind.ETCD),
-    POSTGRESQL(Library.MANDATE, ServedStore.Kind.POSTGRESQL),
-    ZOOKEEPER(Library.MANDATE, ServedStore.Kind.ZOOKEEPER),
-    MANDATE_EARLY(Library.MANDATE_WITH_EARLY_TAKE_OVER, ServedStore.Kind.MANDATE),
-    POSTGRESQL_EARLY(Library.MANDATE_WITH_EARLY_TAKE_OVER, ServedStore.Kind.POSTGRESQL),
-    UNGUARDED(Library.MANDATE_WITHOUT_GUARDS, ServedStore.Kind.MANDATE),
-    CURATOR(Library.CURATOR, ServedStore.Kind.ZOOKEEPER),
-    SHEDLOCK(Library.SHEDLOCK, ServedStore.Kind.POSTGRESQL),
-    FABRIC8(Library.FABRIC8, ServedStore.Kind.KUBERNETES);
+    MANDATE(Library.MANDATE, StoreKind.MANDATE),
+    ETCD(Library.MANDATE, StoreKind.ETCD),
+    POSTGRESQL(Library.MANDATE, StoreKind.POSTGRESQL),
+    ZOOKEEPER(Library.MANDATE, StoreKind.ZOOKEEPER),
+    MANDATE_EARLY(Library.MANDATE_WITH_EARLY_TAKE_OVER, StoreKind.MANDATE),
+    POSTGRESQL_EARLY(Library.MANDATE_WITH_EARLY_TAKE_OVER, StoreKind.POSTGRESQL),
+    UNGUARDED(Library.MANDATE_WITHOUT_GUARDS, StoreKind.MANDATE),
+    CURATOR(Library.CURATOR, StoreKind.ZOOKEEPER),
+    SHEDLOCK(Library.SHEDLOCK, StoreKind.POSTGRESQL),
+    FABRIC8(Library.FABRIC8, StoreKind.KUBERNETES);
 
     final Library library;
-    final ServedStore.Kind store;
+    final StoreKind store;
 
-    Setup(Library library, ServedStore.Kind store) {
+    Setup(Library library, StoreKind store) {
         this.library = library;
         this.store = store;
     }

@@ -35,9 +35,9 @@ public final class Soak {
     public static Result run(long minutes, Path results, Path scratch) throws IOException {
         Result result = Result.once(results.resolve("soak/" + minutes + "-minutes"), (empty, directory) -> {
             Journal journal = new Journal(empty.add("minutes", minutes), directory);
-            ProcessCluster cluster = ServedStore.cluster(
-                    ServerBinary.mandate("-Xmx256m", "-XX:NativeMemoryTracking=summary"), directory);
-            try (Stage stage = Stage.around(Setup.MANDATE, ServedStore.of(cluster), scratch);
+            ProcessCluster cluster =
+                    StoreKind.cluster(ServerBinary.mandate("-Xmx256m", "-XX:NativeMemoryTracking=summary"), directory);
+            try (Stage stage = Stage.around(Setup.MANDATE, cluster.asStore(), scratch);
                     Fleet fleet = new Fleet(stage, "soak", directory, journal);
                     MixedLoad load = new MixedLoad(cluster)) {
                 new Soak(cluster, fleet).run(Duration.ofMinutes(minutes), load, empty);

@@ -1,5 +1,6 @@
 package io.mandate.verify.nemesis.application;
 
+import io.mandate.fixtures.ServedStore;
 import io.mandate.postgres.Postgres;
 import io.mandate.verify.nemesis.worker.Ledgers;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -19,7 +20,7 @@ record Stage(Setup setup, ServedStore store, EmbeddedPostgres database, Path scr
             Ledgers.createTables(database.getPostgresDatabase());
             return new Stage(setup, store, database, scratch);
         } catch (Exception failed) {
-            store.servers().close();
+            store.close();
             throw failed;
         }
     }
@@ -27,9 +28,7 @@ record Stage(Setup setup, ServedStore store, EmbeddedPostgres database, Path scr
     @Override
     public void close() throws IOException {
         try (database) {
-            store.servers().close();
-        } catch (Exception failed) {
-            throw new IOException("cannot stop the servers", failed);
+            store.close();
         }
     }
 }

@@ -1,9 +1,10 @@
 package io.mandate.verify.nemesis.cluster;
 
+import static io.mandate.testkit.Eventually.holdsWithin;
+
 import io.mandate.verify.nemesis.cluster.Fault.Injected;
 import io.mandate.verify.process.Pause;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.Waits;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,7 +35,7 @@ final class DiskFaults {
     static Injected hang(Testbed unused, Machine victim) {
         victim.disk().freeze();
         return () -> {
-            boolean met = Waits.until(NOTICE_TIMEOUT, victim.process()::waitsForDisk);
+            boolean met = holdsWithin(NOTICE_TIMEOUT, victim.process()::waitsForDisk);
             victim.disk().thaw();
             return met;
         };
@@ -43,7 +44,7 @@ final class DiskFaults {
     static Injected fail(Testbed unused, Machine victim) {
         victim.disk().cutOff();
         return () -> {
-            boolean met = Waits.until(NOTICE_TIMEOUT, () -> victim.hasLogged("input/output error"));
+            boolean met = holdsWithin(NOTICE_TIMEOUT, () -> victim.hasLogged("input/output error"));
             victim.node().kill9();
             victim.disk().remount();
             victim.node().launch();
@@ -54,9 +55,9 @@ final class DiskFaults {
     static Injected fill(Testbed unused, Machine victim) {
         victim.disk().fill();
         return () -> {
-            boolean met = Waits.until(NOTICE_TIMEOUT, () -> victim.hasLogged("no space left"));
+            boolean met = holdsWithin(NOTICE_TIMEOUT, () -> victim.hasLogged("no space left"));
             victim.disk().makeRoom();
-            if (Waits.until(EXIT_TIMEOUT, () -> !victim.node().isRunning())) {
+            if (holdsWithin(EXIT_TIMEOUT, () -> !victim.node().isRunning())) {
                 victim.node().launch();
             }
             return met;

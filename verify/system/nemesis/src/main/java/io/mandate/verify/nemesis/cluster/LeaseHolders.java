@@ -1,5 +1,7 @@
 package io.mandate.verify.nemesis.cluster;
 
+import static io.mandate.testkit.Eventually.holdsWithin;
+
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -12,7 +14,6 @@ import io.mandate.etcdapi.LeaseLeasesRequest;
 import io.mandate.verify.nemesis.rig.Journal;
 import io.mandate.verify.process.Pause;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.Waits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,7 @@ final class LeaseHolders implements AutoCloseable {
         long ttlNanos = TimeUnit.SECONDS.toNanos(lease.getTTL());
         long deadlineNanos = grantSentNanos + ttlNanos;
         for (int renewal = 0; renewal < RENEWALS_PER_LEASE; renewal++) {
-            if (Waits.until(Duration.ofNanos(random.nextLong(ttlNanos)), () -> closed)) {
+            if (holdsWithin(Duration.ofNanos(random.nextLong(ttlNanos)), () -> closed)) {
                 return;
             }
             long sentNanos = System.nanoTime();
@@ -117,7 +118,7 @@ final class LeaseHolders implements AutoCloseable {
 
     /** After {@link #close}. Returns the number of acknowledged renewals. */
     long requireAllEnded() {
-        boolean ended = Waits.until(
+        boolean ended = holdsWithin(
                 EXPIRY_TIMEOUT,
                 () -> LeaseGrpc.newBlockingStub(
                                 cluster.node(cluster.awaitLeader()).channel())
@@ -134,6 +135,6 @@ final class LeaseHolders implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        Waits.until(EXPIRY_TIMEOUT, () -> threads.stream().noneMatch(Thread::isAlive));
+        holdsWithin(EXPIRY_TIMEOUT, () -> threads.stream().noneMatch(Thread::isAlive));
     }
 }

@@ -1,8 +1,9 @@
 package io.mandate.verify.nemesis.cluster;
 
+import static io.mandate.testkit.Eventually.holdsWithin;
+
 import io.mandate.verify.nemesis.cluster.Fault.Injected;
 import io.mandate.verify.process.ServerProcess;
-import io.mandate.verify.process.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +74,7 @@ final class NetworkFaults {
         ServerProcess delay = ServerProcess.start(
                 "delay", List.of(testbed.workshop.delayProgram().toString(), millis), scratch, scratch.resolve("log"));
         testbed.atClose(delay::close);
-        if (!Waits.until(Duration.ofSeconds(10), () -> delay.logContains("ready"))) {
+        if (!holdsWithin(Duration.ofSeconds(10), () -> delay.logContains("ready"))) {
             throw new IllegalStateException("packets cannot be delayed" + delay.logTail());
         }
         testbed.workshop.network().queue();

@@ -1,5 +1,7 @@
 package io.mandate.verify.nemesis.cluster;
 
+import static io.mandate.testkit.Eventually.holdsWithin;
+
 import io.grpc.StatusRuntimeException;
 import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.Member;
@@ -9,7 +11,6 @@ import io.mandate.etcdapi.MemberRemoveRequest;
 import io.mandate.verify.nemesis.cluster.Fault.Injected;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.ProcessCluster;
-import io.mandate.verify.process.Waits;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -64,7 +65,7 @@ final class Operator {
     /** A change of members is refused while a leader is new, and its answer may be lost. */
     private static void repeat(String what, BooleanSupplier step) {
         AtomicReference<String> refusal = new AtomicReference<>("");
-        boolean done = Waits.until(Duration.ofMinutes(1), () -> {
+        boolean done = holdsWithin(Duration.ofMinutes(1), () -> {
             try {
                 return step.getAsBoolean();
             } catch (StatusRuntimeException refused) {

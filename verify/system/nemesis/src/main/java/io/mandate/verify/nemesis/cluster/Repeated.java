@@ -1,6 +1,7 @@
 package io.mandate.verify.nemesis.cluster;
 
-import io.mandate.verify.process.Waits;
+import static io.mandate.testkit.Eventually.holdsWithin;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -29,7 +30,7 @@ final class Repeated implements Fault.Injected {
     /** A node that was cut off has had nothing to write until now. */
     @Override
     public boolean heal() {
-        Waits.until(DiskFaults.NOTICE_TIMEOUT, () -> fired || turns.isDone());
+        holdsWithin(DiskFaults.NOTICE_TIMEOUT, () -> fired || turns.isDone());
         healed = true;
         turns.join();
         return fired;

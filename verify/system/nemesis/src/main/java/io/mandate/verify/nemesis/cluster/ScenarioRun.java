@@ -1,5 +1,7 @@
 package io.mandate.verify.nemesis.cluster;
 
+import static io.mandate.testkit.Eventually.holdsWithin;
+
 import io.mandate.verify.faults.CheckedLoad;
 import io.mandate.verify.history.ClientOperation;
 import io.mandate.verify.history.History;
@@ -9,7 +11,6 @@ import io.mandate.verify.nemesis.rig.Journal;
 import io.mandate.verify.nemesis.rig.Outage;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.Pause;
-import io.mandate.verify.process.Waits;
 import io.mandate.verify.result.Result;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -73,7 +74,7 @@ final class ScenarioRun {
                 load.compact();
                 runRound(testbed, load, round);
             }
-            Waits.until(PROGRESS_TIMEOUT, () -> load.acknowledged() >= ACKNOWLEDGED_FLOOR);
+            holdsWithin(PROGRESS_TIMEOUT, () -> load.acknowledged() >= ACKNOWLEDGED_FLOOR);
             holders.close();
             judge(load.stopAndCheck());
             result.add("renewals", holders.requireAllEnded());
@@ -120,7 +121,7 @@ final class ScenarioRun {
 
     private void requireProgress(CheckedLoad load, String when) {
         long nowNanos = System.nanoTime();
-        if (Waits.until(PROGRESS_TIMEOUT, () -> load.hasAcknowledgedSince(nowNanos))) {
+        if (holdsWithin(PROGRESS_TIMEOUT, () -> load.hasAcknowledgedSince(nowNanos))) {
             journal.note("every group takes writes " + when);
         } else {
             journal.found(
