@@ -2,6 +2,7 @@ package io.mandate.election.internal.membership;
 
 import io.mandate.election.internal.plan.Members;
 import io.mandate.election.internal.plan.Plan;
+import io.mandate.election.internal.plan.Planner;
 import java.util.List;
 
 /**
@@ -21,11 +22,11 @@ public record WorkloadView(long planVersion, Plan plan, Members members, List<St
 
     /** Whether the plan is the one for these members. */
     boolean isPlanCurrent() {
-        return paused ? plan.repaired(members).equals(plan) : plan.isFor(members);
+        return paused ? Planner.repaired(plan, members).equals(plan) : Planner.fits(plan, members);
     }
 
     /** The plan for these members. */
     Plan nextPlan() {
-        return paused ? plan.repaired(members) : plan.next(members);
+        return paused ? Planner.repaired(plan, members) : Planner.next(plan, members);
     }
 }

@@ -16,7 +16,7 @@ public final class Plan {
     public static final int PARTITIONS_MAX = 16_384;
 
     /** The index that stands for no member. */
-    static final int NONE = -1;
+    static final int NONE = Rendezvous.NONE;
 
     /**
      * A member that may own partitions: it does not drain.
@@ -90,24 +90,6 @@ public final class Plan {
     /** The partitions for which a member is the {@link #standby}, in ascending order. */
     public List<Integer> standbyOf(String member) {
         return partitionsWith(standbys(), member);
-    }
-
-    /** Whether this is the plan for these members: the {@link #next} plan would be equal. */
-    public boolean isFor(Members members) {
-        return next(members).equals(this);
-    }
-
-    /** The next plan, for these members. */
-    public Plan next(Members members) {
-        return new Planner(this, members, false).plan();
-    }
-
-    /**
-     * The next plan while rebalancing is paused: active members keep their partitions, in spite of pins and capacities.
-     * Partitions without an owner are assigned as in the {@link #next} plan.
-     */
-    public Plan repaired(Members members) {
-        return new Planner(this, members, true).plan();
     }
 
     /**

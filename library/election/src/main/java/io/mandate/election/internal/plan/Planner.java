@@ -49,7 +49,7 @@ import java.util.stream.IntStream;
  * <p>Confined to one thread, and used once. The time grows with partitions × members when all partitions are spread,
  * and with their sum when few are.
  */
-final class Planner {
+public final class Planner {
     private final PreviousPlan last;
     private final boolean keepOwners;
     private final List<PlanMember> active;
@@ -64,8 +64,26 @@ final class Planner {
     /** For each active member, the previous owner of one of its partitions, or none. */
     private final int[] donor;
 
+    /** Returns the plan that follows this one, for these members. */
+    public static Plan next(Plan before, Members members) {
+        return new Planner(before, members, false).plan();
+    }
+
+    /**
+     * Returns the next plan while rebalancing is paused: active members keep their partitions, in spite of pins and
+     * capacities. Partitions without an owner are assigned as in the {@link #next} plan.
+     */
+    public static Plan repaired(Plan before, Members members) {
+        return new Planner(before, members, true).plan();
+    }
+
+    /** Returns whether a plan is the one for these members, so that the {@link #next} plan would be equal. */
+    public static boolean fits(Plan plan, Members members) {
+        return next(plan, members).equals(plan);
+    }
+
     /** @param keepOwners whether active members keep what they own, even above their share and in spite of pins */
-    Planner(Plan before, Members members, boolean keepOwners) {
+    private Planner(Plan before, Members members, boolean keepOwners) {
         this.keepOwners = keepOwners;
         this.active =
                 members.members().stream().filter(member -> !member.draining()).toList();
@@ -103,7 +121,7 @@ final class Planner {
         }
     }
 
-    Plan plan() {
+    private Plan plan() {
         List<List<Integer>> own = new ArrayList<>();
         active.forEach(member -> own.add(new ArrayList<>()));
         List<Integer> left = new ArrayList<>();

@@ -13,6 +13,9 @@ import java.util.function.IntPredicate;
  * MurmurHash3 for 64 bits. All arithmetic is exact or IEEE 754, hence the same on every machine.
  */
 final class Rendezvous {
+    /** The index that stands for no member. */
+    static final int NONE = -1;
+
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;
@@ -49,14 +52,14 @@ final class Rendezvous {
 
     /**
      * The highest ranked member for a partition: of the preferred candidates or, if there are none, of all candidates;
-     * {@link Plan#NONE} if there are no candidates.
+     * {@link #NONE} if there are no candidates.
      *
      * @param among indices of members
      * @param isCandidate which of these may be chosen
      */
     int nearest(int partition, int[] among, IntPredicate isCandidate, IntPredicate isPreferred) {
         long ofPartition = ofPartition(partition);
-        int nearest = Plan.NONE;
+        int nearest = NONE;
         boolean nearestPreferred = false;
         double least = 0;
         for (int member : among) {
@@ -65,7 +68,7 @@ final class Rendezvous {
             }
             boolean preferred = isPreferred.test(member);
             double distance = distance(ofPartition, member);
-            if (nearest == Plan.NONE || (preferred == nearestPreferred ? distance < least : preferred)) {
+            if (nearest == NONE || (preferred == nearestPreferred ? distance < least : preferred)) {
                 nearest = member;
                 nearestPreferred = preferred;
                 least = distance;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mandate.election.internal.plan.Members;
 import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.plan.PlanMember;
+import io.mandate.election.internal.plan.Planner;
 import io.mandate.election.internal.time.Moment;
 import java.util.Arrays;
 import java.util.List;
@@ -38,7 +39,7 @@ class MembershipTest {
     }
 
     private static Plan planFor(String... names) {
-        return Plan.empty(PARTITIONS).next(members(names));
+        return Planner.next(Plan.empty(PARTITIONS), members(names));
     }
 
     /** Names of draining members begin with a dash; the members joined in this order. */
@@ -103,7 +104,7 @@ class MembershipTest {
         assertThat(on(new MembershipEvent.Tick(), 5_999)).isEmpty();
         assertThat(on(new MembershipEvent.Tick(), 6_000)).containsExactly(new MembershipEffect.ReadWorkload(3));
         assertThat(on(workloadRead(3, view(7, both, "b")), 6_000))
-                .containsExactly(new MembershipEffect.WritePlan(4, 7, both.next(members("b"))));
+                .containsExactly(new MembershipEffect.WritePlan(4, 7, Planner.next(both, members("b"))));
     }
 
     @Test
@@ -174,7 +175,7 @@ class MembershipTest {
     void partitionsPlannedForOthersAreResignedAndNotTakenAgainBeforeTheirRelease() {
         ownEverything();
         on(new MembershipEvent.WorkloadChanged(), 100);
-        Plan shared = planFor("b").next(members("a", "b"));
+        Plan shared = Planner.next(planFor("b"), members("a", "b"));
         List<Integer> moved = shared.of("a");
         assertThat(on(workloadRead(2, view(8, shared, "b", "a")), 110))
                 .containsExactly(new MembershipEffect.Resign(moved));
@@ -206,7 +207,7 @@ class MembershipTest {
     void aLeavingMemberAnnouncesItAndReleasesWhatThePlanGivesToOthers() {
         ownEverything();
         on(new MembershipEvent.WorkloadChanged(), 50);
-        Plan shared = planFor("b").next(members("a", "b"));
+        Plan shared = Planner.next(planFor("b"), members("a", "b"));
         on(workloadRead(2, view(8, shared, "b", "a")), 60);
         shared.of("a").forEach(partition -> on(new MembershipEvent.PartitionReleased(partition, false), 70));
         assertThat(on(new MembershipEvent.LeaveRequested(), 100))
@@ -214,7 +215,7 @@ class MembershipTest {
         on(new MembershipEvent.WorkloadChanged(), 200);
         assertThat(on(workloadRead(3, view(8, shared, "-b", "a")), 210)).isEmpty();
         on(new MembershipEvent.WorkloadChanged(), 800);
-        Plan without = shared.next(members("a", "-b"));
+        Plan without = Planner.next(shared, members("a", "-b"));
         assertThat(on(workloadRead(4, view(9, without, "-b", "a")), 810))
                 .containsExactly(new MembershipEffect.Resign(shared.of("b")));
         List<Integer> last = shared.of("b");

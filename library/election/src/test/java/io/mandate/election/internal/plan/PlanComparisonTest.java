@@ -25,7 +25,7 @@ class PlanComparisonTest {
     private static final Map<String, Planning> PLANNERS = new LinkedHashMap<>();
 
     static {
-        PLANNERS.put("sticky plan", Plan::next);
+        PLANNERS.put("sticky plan", Planner::next);
         PLANNERS.put("rendezvous, bound 1.00", new BoundedRendezvous(0)::next);
         PLANNERS.put("rendezvous, bound 1.10", new BoundedRendezvous(0.1)::next);
         PLANNERS.put("rendezvous, bound 1.25", new BoundedRendezvous(0.25)::next);
@@ -96,9 +96,9 @@ class PlanComparisonTest {
             List<String> names = TestMembers.names(size[1]);
             Members all = TestMembers.named(names);
             Members without = TestMembers.without(all, "m0");
-            Plan plan = time(size, "from nothing", () -> Plan.empty(size[0]).next(all));
-            Plan afterLeaving = time(size, "one leaves", () -> plan.next(without));
-            Plan unchanged = time(size, "nothing changes", () -> plan.next(all));
+            Plan plan = time(size, "from nothing", () -> Planner.next(Plan.empty(size[0]), all));
+            Plan afterLeaving = time(size, "one leaves", () -> Planner.next(plan, without));
+            Plan unchanged = time(size, "nothing changes", () -> Planner.next(plan, all));
             Plan read = time(size, "text and back", () -> Plan.parse(plan.text()));
             time(size, "standbys of one", () -> Plan.parse(plan.text()).standbyOf("m1"));
 

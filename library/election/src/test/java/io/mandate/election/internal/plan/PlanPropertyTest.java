@@ -29,7 +29,7 @@ class PlanPropertyTest {
                 Plan next = planning.next(plan, members);
                 PlanProperties.assertBalanced(next, members, at);
                 PlanProperties.assertMovesLeast(plan, next, members, at);
-                plan = random.nextInt(4) == 0 ? plan.repaired(members) : next;
+                plan = random.nextInt(4) == 0 ? Planner.repaired(plan, members) : next;
             }
         }
     }
@@ -61,7 +61,7 @@ class PlanPropertyTest {
     @Test
     @Tag("servers")
     void everyPlanOfEveryHistoryIsBalancedAndMovesLeast() {
-        assertHistoriesHold(Plan::next, SEEDS);
+        assertHistoriesHold(Planner::next, SEEDS);
     }
 
     @Test
@@ -73,13 +73,13 @@ class PlanPropertyTest {
             for (int change = 0; change < CHANGES; change++) {
                 String at = "seed " + seed + " change " + change;
                 Members members = TestMembers.random(random, partitions, 9);
-                plan = plan.next(members);
-                assertThat(plan.isFor(members)).as(at).isTrue();
-                assertThat(plan.repaired(members)).as(at).isEqualTo(plan);
+                plan = Planner.next(plan, members);
+                assertThat(Planner.fits(plan, members)).as(at).isTrue();
+                assertThat(Planner.repaired(plan, members)).as(at).isEqualTo(plan);
                 assertThat(Plan.parse(plan.text())).as(at).isEqualTo(plan);
                 Members another = TestMembers.random(random, partitions, 9);
-                plan = plan.repaired(another);
-                assertThat(plan.repaired(another)).as(at + " paused").isEqualTo(plan);
+                plan = Planner.repaired(plan, another);
+                assertThat(Planner.repaired(plan, another)).as(at + " paused").isEqualTo(plan);
             }
         }
     }
@@ -89,12 +89,12 @@ class PlanPropertyTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int partitions = random.nextInt(1, 7);
-            Plan plan = Plan.empty(partitions)
-                    .next(TestMembers.random(random, partitions, 4))
-                    .next(TestMembers.random(random, partitions, 4));
+            Plan plan = Planner.next(
+                    Planner.next(Plan.empty(partitions), TestMembers.random(random, partitions, 4)),
+                    TestMembers.random(random, partitions, 4));
             Members members = TestMembers.random(random, partitions, 4);
             int fewest = PlanProperties.fewestMovesOfAll(plan, members);
-            assertThat(PlanProperties.moved(plan, plan.next(members)))
+            assertThat(PlanProperties.moved(plan, Planner.next(plan, members)))
                     .as("seed %d", seed)
                     .isEqualTo(fewest);
             assertThat(PlanProperties.fewestMoves(plan, members))
@@ -105,7 +105,7 @@ class PlanPropertyTest {
 
     @Test
     void restartsOneAfterAnotherMoveEachPartitionTwiceAtMost() {
-        assertRestartsHold(Plan::next, SEEDS);
+        assertRestartsHold(Planner::next, SEEDS);
     }
 
     @Test
@@ -115,8 +115,8 @@ class PlanPropertyTest {
             SplittableRandom random = new SplittableRandom(seed);
             int partitions = random.nextInt(1, 60);
             Members members = TestMembers.random(random, partitions, 9);
-            Plan plan = Plan.empty(partitions).next(members);
-            counts[new Restarts(Plan::next, plan, members, random).mostMoves()]++;
+            Plan plan = Planner.next(Plan.empty(partitions), members);
+            counts[new Restarts(Planner::next, plan, members, random).mostMoves()]++;
         }
         assertThat(Arrays.stream(counts, 3, 10).sum())
                 .as("of %s", Arrays.toString(counts))
@@ -125,7 +125,7 @@ class PlanPropertyTest {
 
     @Test
     void aPlannerThatIgnoresThePreviousPlanIsDetected() {
-        Planning fromNothing = (plan, members) -> Plan.empty(plan.partitions()).next(members);
+        Planning fromNothing = (plan, members) -> Planner.next(Plan.empty(plan.partitions()), members);
         assertThatThrownBy(() -> assertHistoriesHold(fromNothing, 100)).hasMessageContaining("moves");
         assertThatThrownBy(() -> assertHistoriesHold(new BoundedRendezvous(0)::next, 100))
                 .isInstanceOf(AssertionError.class);
@@ -133,38 +133,42 @@ class PlanPropertyTest {
 
     @Test
     void aPlannerThatNeverMovesAPartitionIsDetected() {
-        assertThatThrownBy(() -> assertHistoriesHold(Plan::repaired, 100)).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> assertHistoriesHold(Planner::repaired, 100)).isInstanceOf(AssertionError.class);
     }
 
     @Test
     void aPlannerThatIgnoresPinsIsDetected() {
-        Planning withoutPins = (plan, members) -> plan.next(TestMembers.of(members.members()));
+        Planning withoutPins = (plan, members) -> Planner.next(plan, TestMembers.of(members.members()));
         assertThatThrownBy(() -> assertHistoriesHold(withoutPins, 100)).hasMessageContaining("pin of");
     }
 
     @Test
     void aPlannerThatIgnoresWeightsIsDetected() {
-        Planning unweighted = (plan, members) -> plan.next(new Members(
-                members.members().stream()
-                        .map(m -> new PlanMember(m.name(), 1, m.capacity(), m.zone(), m.draining()))
-                        .toList(),
-                members.pins()));
+        Planning unweighted = (plan, members) -> Planner.next(
+                plan,
+                new Members(
+                        members.members().stream()
+                                .map(m -> new PlanMember(m.name(), 1, m.capacity(), m.zone(), m.draining()))
+                                .toList(),
+                        members.pins()));
         assertThatThrownBy(() -> assertHistoriesHold(unweighted, 100)).hasMessageContaining("of a part of");
     }
 
     @Test
     void aPlannerThatIgnoresDrainingIsDetected() {
-        Planning undrained = (plan, members) -> plan.next(new Members(
-                members.members().stream()
-                        .map(m -> new PlanMember(m.name(), m.weight(), m.capacity(), m.zone(), false))
-                        .toList(),
-                members.pins()));
+        Planning undrained = (plan, members) -> Planner.next(
+                plan,
+                new Members(
+                        members.members().stream()
+                                .map(m -> new PlanMember(m.name(), m.weight(), m.capacity(), m.zone(), false))
+                                .toList(),
+                        members.pins()));
         assertThatThrownBy(() -> assertHistoriesHold(undrained, 100)).isInstanceOf(AssertionError.class);
     }
 
     @Test
     void aPlannerThatForgetsPreviousOwnersIsDetected() {
-        Planning unassigned = (plan, members) -> withoutPreviousOwners(plan.next(members));
+        Planning unassigned = (plan, members) -> withoutPreviousOwners(Planner.next(plan, members));
         assertThatThrownBy(() -> assertRestartsHold(unassigned, 100)).hasMessageContaining("moves of a partition");
     }
 

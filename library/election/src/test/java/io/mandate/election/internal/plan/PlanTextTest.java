@@ -19,9 +19,9 @@ class PlanTextTest {
         List<PlanMember> members = IntStream.range(0, Members.MEMBERS_MAX)
                 .mapToObj(i -> new PlanMember(names.get(), 1 + i % 7, TestMembers.ANY, zones.get(), false))
                 .toList();
-        Plan all = Plan.empty(Plan.PARTITIONS_MAX).next(TestMembers.of(members));
-        Plan half = all.next(TestMembers.of(members.subList(0, 500)));
-        return List.of(all, half, half.next(TestMembers.of(members.subList(250, 1_000))));
+        Plan all = Planner.next(Plan.empty(Plan.PARTITIONS_MAX), TestMembers.of(members));
+        Plan half = Planner.next(all, TestMembers.of(members.subList(0, 500)));
+        return List.of(all, half, Planner.next(half, TestMembers.of(members.subList(250, 1_000))));
     }
 
     private static String letters(Random random, int length) {
@@ -39,9 +39,9 @@ class PlanTextTest {
 
     @Test
     void theTextMatchesItsJavadoc() {
-        Plan plan = Plan.empty(3)
-                .next(TestMembers.of(
-                        new PlanMember("host-7", 1, 1, "zone-a", false), TestMembers.weighing("host-8", 2)));
+        Plan plan = Planner.next(
+                Plan.empty(3),
+                TestMembers.of(new PlanMember("host-7", 1, 1, "zone-a", false), TestMembers.weighing("host-8", 2)));
         assertThat(plan.text().lines())
                 .contains("mandate-plan-1", "partitions 3", "member host-7\tzone-a\t1\tfull", "member host-8\t\t2")
                 .hasSize(5)
@@ -79,7 +79,7 @@ class PlanTextTest {
         List<String> names = IntStream.range(0, 1_000)
                 .mapToObj(member -> "m".repeat(90) + member)
                 .toList();
-        String text = Plan.empty(1_234).next(TestMembers.named(names)).text();
+        String text = Planner.next(Plan.empty(1_234), TestMembers.named(names)).text();
 
         assertThat(text).startsWith("mandate-plan-1z ");
         assertThat(Plan.partitionsOf(text)).isEqualTo(1_234);
@@ -98,7 +98,8 @@ class PlanTextTest {
 
     @Test
     void anInvalidPlanIsRefusedWithItsFault() {
-        Plan plan = Plan.empty(3).next(TestMembers.named("a", "b", "c")).next(TestMembers.named("a", "b"));
+        Plan plan = Planner.next(
+                Planner.next(Plan.empty(3), TestMembers.named("a", "b", "c")), TestMembers.named("a", "b"));
         String text = plan.text();
         assertThat(Plan.parse(text)).isEqualTo(plan);
         assertRefused("something", "not a plan in the format");

@@ -3,6 +3,7 @@ package io.mandate.verify.simulation.partition;
 import io.mandate.election.TermEnd;
 import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.plan.PlanMember;
+import io.mandate.election.internal.plan.Planner;
 import io.mandate.election.partition.PartitionAdmin;
 import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.election.store.Entry;
@@ -315,7 +316,7 @@ public final class PartitionSimulation {
         if (!names.equals(living.stream().map(SimulatedMember::name).sorted().toList())) {
             return Optional.of("the registered members are " + names + ", but " + living + " are running");
         }
-        if (present.paused() || !plan.isFor(present.members())) {
+        if (present.paused() || !Planner.fits(plan, present.members())) {
             return Optional.of("the plan does not fit the members");
         }
         for (int partition = 0; partition < partitions; partition++) {

@@ -3,6 +3,7 @@ package io.mandate.verify.simulation.partition;
 import io.mandate.election.internal.plan.Members;
 import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.plan.PlanMember;
+import io.mandate.election.internal.plan.Planner;
 import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.election.partition.WorkloadState;
 import io.mandate.election.store.Entry;
@@ -25,7 +26,7 @@ final class PlanWitness {
     /** The input of a plan: the members, and whether rebalancing is paused. */
     record PlanInput(Members members, boolean paused) {
         boolean makes(Plan before, Plan after) {
-            return (paused ? before.repaired(members) : before.next(members)).equals(after);
+            return (paused ? Planner.repaired(before, members) : Planner.next(before, members)).equals(after);
         }
     }
 
