@@ -29,7 +29,7 @@ module io.mandate.election {
     exports io.mandate.election.schedule;
     exports io.mandate.election.internal to
             io.mandate.testkit;
-    exports io.mandate.election.internal.driver to
+    exports io.mandate.election.internal.loop to
             io.mandate.testkit;
     exports io.mandate.election.internal.records to
             io.mandate.testkit;

@@ -3,8 +3,11 @@ package io.mandate.election;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 
-/** Slots that the expression of a framework computes: see {@link io.mandate.election.spi.Frameworks#schedule}. */
-record ComputedSchedule(UnaryOperator<Instant> slotAfter) implements Schedule {
+/**
+ * Slots that a function computes: a cron expression, or {@linkplain io.mandate.election.spi.Frameworks#schedule that of
+ * a framework}.
+ */
+record ComputedSchedule(UnaryOperator<Instant> slotAfter, String description) implements Schedule {
     @Override
     public Instant next(Instant lastSlot, Instant lastFinished) {
         Instant next = slotAfter.apply(lastSlot);
@@ -18,6 +21,6 @@ record ComputedSchedule(UnaryOperator<Instant> slotAfter) implements Schedule {
 
     @Override
     public String toString() {
-        return "computed by a framework";
+        return description;
     }
 }

@@ -1,8 +1,8 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.driver.ElectionSettings;
-import io.mandate.election.internal.driver.LockDriver;
-import io.mandate.election.internal.driver.ThreadHoldings;
+import io.mandate.election.internal.candidate.ElectionSettings;
+import io.mandate.election.internal.lock.LockDriver;
+import io.mandate.election.internal.lock.ThreadHoldings;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

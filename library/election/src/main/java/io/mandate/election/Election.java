@@ -1,8 +1,9 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.driver.ElectionDriver;
-import io.mandate.election.internal.driver.ElectionSettings;
-import io.mandate.election.internal.driver.WorkCampaign;
+import io.mandate.election.internal.candidate.ElectionDriver;
+import io.mandate.election.internal.candidate.ElectionSettings;
+import io.mandate.election.internal.candidate.WorkCampaign;
+import io.mandate.election.internal.job.Schedules;
 import io.mandate.election.store.LeaseStore;
 import java.util.List;
 import java.util.Objects;
@@ -33,9 +34,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Election extends ElectionForwards implements AutoCloseable {
     private final ElectionDriver driver;
+    private final Schedules schedules;
 
     Election(ElectionSettings settings) {
-        this.driver = new ElectionDriver(settings);
+        this.driver = ElectionDriver.open(settings);
+        this.schedules = Schedules.of(driver);
     }
 
     /** Describes a candidate for an election in a store. */
@@ -143,12 +146,12 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      * is under way.
      */
     public ScheduleBuilder schedule(Schedule schedule) {
-        return new ScheduleBuilder(driver.schedules(), schedule);
+        return new ScheduleBuilder(schedules, schedule);
     }
 
     /** Shows and steers the jobs of this election, for all its candidates. Also works after {@link #close}. */
     public Jobs jobs() {
-        return new Jobs(driver.jobs());
+        return new Jobs(schedules.admin());
     }
 
     /**
@@ -162,7 +165,7 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      *     than schedules
      */
     public void runInEveryTerm(TermAction work) {
-        driver.schedules().runInEveryTerm(Objects.requireNonNull(work, "work"));
+        schedules.runInEveryTerm(Objects.requireNonNull(work, "work"));
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.mandate.election;
 
 import io.mandate.election.internal.candidacy.CandidacyOptions;
-import io.mandate.election.internal.driver.ElectionOptions;
-import io.mandate.election.internal.driver.ElectionSettings;
-import io.mandate.election.internal.driver.RuntimeDriver;
+import io.mandate.election.internal.candidate.ElectionOptions;
+import io.mandate.election.internal.candidate.ElectionSettings;
+import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.runtime.RuntimeAccess;
 import io.mandate.election.internal.session.SessionOptions;
 import io.mandate.election.internal.work.UserCodeExecutor;

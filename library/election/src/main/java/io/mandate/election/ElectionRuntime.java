@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.driver.RuntimeDriver;
+import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.runtime.RuntimeAccess;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

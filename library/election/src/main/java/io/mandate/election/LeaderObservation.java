@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.driver.Observer;
+import io.mandate.election.internal.candidate.Observer;
 
 /** An observer that {@link Election#observe} registered, until it is closed. Thread-safe. */
 @SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.

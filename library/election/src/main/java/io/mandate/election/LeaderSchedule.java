@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.driver.ScheduleDriver;
+import io.mandate.election.internal.job.ScheduleDriver;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,11 +1,12 @@
 package io.mandate.election;
 
+import io.mandate.election.internal.cron.Cron;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 
 /** The times at which work runs, its slots. Immutable. */
-public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay, Cron, ComputedSchedule {
+public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay, ComputedSchedule {
     /** Shorter periods are a loop, not a schedule: each run costs four writes to the store. */
     Duration PERIOD_MIN = Duration.ofMillis(100);
 
@@ -51,7 +52,8 @@ public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay
      * @throws IllegalArgumentException naming the field and its bounds
      */
     static Schedule cron(String expression, ZoneId zone) {
-        return Cron.parse(expression, zone);
+        Cron cron = Cron.parse(expression, zone);
+        return new ComputedSchedule(cron, cron.toString());
     }
 
     private static void requirePeriod(Duration period) {

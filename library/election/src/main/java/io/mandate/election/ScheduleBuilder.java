@@ -1,8 +1,8 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.driver.ScheduleSettings;
-import io.mandate.election.internal.driver.Schedules;
 import io.mandate.election.internal.job.JobKeys;
+import io.mandate.election.internal.job.ScheduleSettings;
+import io.mandate.election.internal.job.Schedules;
 import io.mandate.election.internal.runtime.ScheduleAccess;
 import io.mandate.election.internal.schedule.JobPolicy;
 import java.time.Duration;
@@ -17,7 +17,9 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ScheduleBuilder {
     static {
-        ScheduleAccess.install(ComputedSchedule::new, schedule -> slot -> schedule.next(slot, slot));
+        ScheduleAccess.install(
+                slotAfter -> new ComputedSchedule(slotAfter, "computed by a framework"),
+                schedule -> slot -> schedule.next(slot, slot));
     }
 
     private static final Duration CLOCK_TOLERANCE_DEFAULT = Duration.ofMinutes(1);

@@ -3,6 +3,7 @@ package io.mandate.election;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
@@ -53,8 +54,16 @@ class ArchitectureTest {
             .definedBy(FACADES)
             .layer("guard")
             .definedBy("io.mandate.election.guard..")
-            .layer("driver")
-            .definedBy("io.mandate.election.internal.driver")
+            .layer("lock")
+            .definedBy("io.mandate.election.internal.lock")
+            .layer("candidate")
+            .definedBy("io.mandate.election.internal.candidate")
+            .layer("loop")
+            .definedBy("io.mandate.election.internal.loop")
+            .layer("handover")
+            .definedBy("io.mandate.election.internal.handover")
+            .layer("cron")
+            .definedBy("io.mandate.election.internal.cron")
             .layer("job")
             .definedBy("io.mandate.election.internal.job")
             .layer("history")
@@ -90,11 +99,11 @@ class ArchitectureTest {
             .layer("values")
             .definedBy(VALUES)
             .whereLayer("spi")
-            .mayOnlyAccessLayers("facades", "guard", "driver", "history", "plan", "queue", "store", "retry", "values")
+            .mayOnlyAccessLayers("facades", "guard", "loop", "history", "plan", "queue", "store", "retry", "values")
             .whereLayer("partition")
             .mayOnlyAccessLayers(
                     "facades",
-                    "driver",
+                    "loop",
                     "history",
                     "membership",
                     "plan",
@@ -110,20 +119,17 @@ class ArchitectureTest {
             .whereLayer("deprecated schedules")
             .mayOnlyAccessLayers("facades", "store", "values")
             .whereLayer("facades")
-            .mayOnlyAccessLayers("driver", "job", "schedule", "session", "store", "work", "values")
+            .mayOnlyAccessLayers("job", "lock", "candidate", "loop", "schedule", "session", "store", "work", "values")
             .whereLayer("guard")
             .mayOnlyAccessLayers("work", "retry", "drivers' answers", "values")
             .whereLayer("drivers' answers")
             .mayNotAccessAnyLayer()
             .whereLayer("job")
-            .mayOnlyAccessLayers("history", "schedule", "queue", "checked stores", "store", "time", "retry", "values")
-            .whereLayer("driver")
             .mayOnlyAccessLayers(
-                    "job",
+                    "candidate",
+                    "loop",
+                    "handover",
                     "history",
-                    "candidacy",
-                    "process",
-                    "session",
                     "schedule",
                     "queue",
                     "checked stores",
@@ -132,6 +138,38 @@ class ArchitectureTest {
                     "time",
                     "retry",
                     "values")
+            .whereLayer("lock")
+            .mayOnlyAccessLayers(
+                    "candidate", "loop", "queue", "checked stores", "store", "work", "time", "retry", "values")
+            .whereLayer("candidate")
+            .mayOnlyAccessLayers(
+                    "loop",
+                    "history",
+                    "candidacy",
+                    "session",
+                    "queue",
+                    "checked stores",
+                    "store",
+                    "work",
+                    "time",
+                    "retry",
+                    "values")
+            .whereLayer("loop")
+            .mayOnlyAccessLayers(
+                    "history",
+                    "process",
+                    "session",
+                    "queue",
+                    "checked stores",
+                    "store",
+                    "work",
+                    "time",
+                    "retry",
+                    "values")
+            .whereLayer("handover")
+            .mayOnlyAccessLayers("time")
+            .whereLayer("cron")
+            .mayNotAccessAnyLayer()
             .whereLayer("history")
             .mayOnlyAccessLayers("queue", "checked stores", "store", "work", "time", "retry", "values")
             .whereLayer("candidacy")
@@ -161,7 +199,7 @@ class ArchitectureTest {
             .whereLayer("retry")
             .mayNotAccessAnyLayer()
             .whereLayer("values")
-            .mayNotAccessAnyLayer();
+            .mayOnlyAccessLayers("cron");
 
     /** The packages that {@link PurityTest} checks are stricter: they send no requests either. */
     @ArchTest
@@ -185,11 +223,14 @@ class ArchitectureTest {
 
     /** Each of the two gets its token and its end from a store. */
     @ArchTest
-    static final ArchRule onlyElectionsAndTimedLocksMakeTerms = classes()
+    static final ArchRule onlyElectionsAndTimedLocksMakeTerms =
+            classes().that().implement(TermState.class).should().haveNameMatching(".*\\.(HeldTerm|LockTerm)");
+
+    @ArchTest
+    static final ArchRule noOtherPackageCanMakeATerm = constructors()
             .that()
+            .areDeclaredInClassesThat()
             .implement(TermState.class)
             .should()
-            .haveNameMatching(".*\\.(HeldTerm|LockTerm)")
-            .andShould()
             .bePackagePrivate();
 }

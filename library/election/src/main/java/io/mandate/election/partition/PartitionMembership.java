@@ -2,9 +2,9 @@ package io.mandate.election.partition;
 
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
-import io.mandate.election.internal.driver.MachineDriver;
-import io.mandate.election.internal.driver.Mailbox;
-import io.mandate.election.internal.driver.Participant;
+import io.mandate.election.internal.loop.MachineDriver;
+import io.mandate.election.internal.loop.Mailbox;
+import io.mandate.election.internal.loop.Participant;
 import io.mandate.election.internal.membership.Membership;
 import io.mandate.election.internal.membership.MembershipEffect;
 import io.mandate.election.internal.membership.MembershipEvent;

@@ -1,7 +1,7 @@
 package io.mandate.election.partition;
 
-import io.mandate.election.internal.driver.Participant;
-import io.mandate.election.internal.driver.RuntimeDriver;
+import io.mandate.election.internal.loop.Participant;
+import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.plan.PartitionHash;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.time.Scheduler;

@@ -1,7 +1,7 @@
 package io.mandate.election.partition;
 
 import io.mandate.election.ElectionRuntime;
-import io.mandate.election.internal.driver.RuntimeDriver;
+import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.plan.PartitionHash;
 import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.runtime.RuntimeAccess;

@@ -3,7 +3,7 @@ package io.mandate.testkit.time;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.ElectionRuntime;
-import io.mandate.election.internal.driver.RuntimeDriver;
+import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.records.EmulationAccess;
 import io.mandate.election.internal.runtime.RuntimeAccess;
 import io.mandate.election.internal.time.Moment;

@@ -13,7 +13,7 @@ import net.bytebuddy.asm.Advice;
 public enum PlantedLibraryMistake {
     /** A candidate that is told of a lease looks at the clock, which may end the lease before the others are told. */
     SESSION_ENTERED_DURING_ITS_EFFECTS(
-            ElectionSimulation.class, "internal.driver.Candidate", "leaseBegan", LooksAtTheClock.class, "Exception"),
+            ElectionSimulation.class, "internal.candidate.Candidate", "leaseBegan", LooksAtTheClock.class, "Exception"),
     /** All campaigns are sent at once, and renewals wait behind them. */
     CAMPAIGNS_WITHOUT_A_BOUND(LoadSimulation.class, "internal.store.SendWindow", "room", Unbounded.class, "E11"),
     /** A caller that does not wait takes every lease for alive. */
@@ -29,14 +29,16 @@ public enum PlantedLibraryMistake {
     SLOTS_ARE_SKIPPED_IN_SILENCE(
             ScheduleSimulation.class, "internal.job.JobReports", "skipped", Mistakes.Nothing.class, "J2"),
     /** A time of day follows the clocks as an interval does. */
-    NIGHTLY_JOB_TWICE_IN_AUTUMN(ScheduleSimulation.class, "CronFields", "isInterval", Mistakes.AlwaysTrue.class, "J3"),
-    INTERVAL_PAUSES_IN_AUTUMN(ScheduleSimulation.class, "CronFields", "isInterval", Mistakes.AlwaysFalse.class, "J2"),
+    NIGHTLY_JOB_TWICE_IN_AUTUMN(
+            ScheduleSimulation.class, "internal.cron.CronFields", "isInterval", Mistakes.AlwaysTrue.class, "J3"),
+    INTERVAL_PAUSES_IN_AUTUMN(
+            ScheduleSimulation.class, "internal.cron.CronFields", "isInterval", Mistakes.AlwaysFalse.class, "J2"),
     /** No other term begins before every run of the last one has returned. */
     STUCK_RUN_STOPS_ALL_JOBS(
-            ScheduleSimulation.class, "internal.driver.ScheduledRun", "isStuck", Mistakes.AlwaysFalse.class, "J2"),
+            ScheduleSimulation.class, "internal.job.ScheduledRun", "isStuck", Mistakes.AlwaysFalse.class, "J2"),
     /** A term is released while a run is being claimed or recorded. */
     HAND_OVER_CUTS_OFF_A_RUN(
-            ScheduleSimulation.class, "internal.driver.JobLeader", "isBusy", Mistakes.AlwaysFalse.class, "J5"),
+            ScheduleSimulation.class, "internal.job.JobLeader", "isBusy", Mistakes.AlwaysFalse.class, "J5"),
     /** An observer ends a lease as soon as it has seen its connection closed twice. */
     NO_GRACE(
             EarlyTakeOverSimulationTest.Emulated.class,
@@ -47,7 +49,7 @@ public enum PlantedLibraryMistake {
     /** A holder whose connection was reset waits for its next regular renewal. */
     NO_RENEWAL_AFTER_A_RESET(
             EarlyTakeOverSimulationTest.Emulated.class,
-            "internal.driver.EarlyTakeOver",
+            "internal.loop.EarlyTakeOver",
             "renewNow",
             Mistakes.Nothing.class,
             "E3");

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Tells a leader which of its jobs an operator has changed, by one request for all of them. Only speed depends on it.
  * Runs on the loop.
  */
-public final class JobChanges {
+final class JobChanges {
     /** A store without leases polls for a watch every second, which an idle application should not pay for. */
     private static final long POLL_NANOS = 3_000_000_000L;
 
@@ -27,7 +27,7 @@ public final class JobChanges {
     private boolean closed;
 
     /** @param changed gets the name of a job */
-    public JobChanges(LeaseStore store, Scheduler loop, String election, Consumer<String> changed) {
+    JobChanges(LeaseStore store, Scheduler loop, String election, Consumer<String> changed) {
         this.store = store;
         this.loop = loop;
         this.election = election;
@@ -62,7 +62,7 @@ public final class JobChanges {
         }
     }
 
-    public void close() {
+    void close() {
         closed = true;
         watch.close();
     }

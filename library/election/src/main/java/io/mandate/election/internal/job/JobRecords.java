@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the two records of a job, and writes them by compare-and-set. Repeats failed requests until they are abandoned.
  * Runs on the loop, one request at a time.
  */
-public final class JobRecords {
+final class JobRecords {
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     private final LeaseStore store;
@@ -38,7 +38,7 @@ public final class JobRecords {
     private final JobKeys keys;
     private final JobRules rules;
     private final JobReports reports;
-    private final Runnable failed;
+    private final Runnable retryChanged;
     private final Stored<JobRecord> job;
     private final Stored<SlotRecord> slot;
     /** When the job came to be here; null once the store has had a record of it. */
@@ -51,53 +51,56 @@ public final class JobRecords {
     private Scheduler.@Nullable Timer timer;
     private @Nullable Instant retryAt;
 
-    /** @param failed called when a request has failed and will be repeated; it may {@link #abandon} that */
-    public JobRecords(
+    /**
+     * @param retryChanged called when a request has failed, and may then {@link #abandon} its repetition; and when a
+     *     request is sent after a failure
+     */
+    JobRecords(
             LeaseStore store,
             Scheduler loop,
             RandomGenerator random,
             JobKeys keys,
             JobRules rules,
             JobReports reports,
-            Runnable failed) {
+            Runnable retryChanged) {
         this.store = store;
         this.loop = loop;
         this.random = random;
         this.keys = keys;
         this.rules = rules;
         this.reports = reports;
-        this.failed = failed;
+        this.retryChanged = retryChanged;
         this.job = new Stored<>(keys.record(), JobRecordText::read, JobRecordText::write);
         this.slot = new Stored<>(keys.slot(), SlotRecord::parse, SlotRecord::text);
     }
 
     /** From now on slots are due, unless the store knows of earlier ones. */
-    public void start() {
+    void start() {
         since = loop.now().wallTime();
     }
 
     /** The job's record, as it was last read or written. */
-    public Optional<JobRecord> job() {
+    Optional<JobRecord> job() {
         return Optional.ofNullable(job.value);
     }
 
     /** The slot record, as it was last read or written. */
-    public Optional<SlotRecord> slot() {
+    Optional<SlotRecord> slot() {
         return Optional.ofNullable(slot.value);
     }
 
     /** The job as both records show it. */
-    public JobRecord current(Instant now) {
+    JobRecord current(Instant now) {
         return rules.withNext(rules.current(job(), slot(), Objects.requireNonNullElse(since, now), now));
     }
 
     /** When the next request is due after a failure; empty otherwise. */
-    public Optional<Instant> retryAt() {
+    Optional<Instant> retryAt() {
         return Optional.ofNullable(retryAt);
     }
 
     /** Ignores the answer to the present request, which may still take effect. */
-    public void abandon() {
+    void abandon() {
         epoch++;
         failures = 0;
         retryAt = null;
@@ -108,11 +111,11 @@ public final class JobRecords {
     }
 
     /** Reads the job's record, and then the slot record: a leader writes them in this order too. */
-    public void read(Runnable then) {
+    void read(Runnable then) {
         readJob(() -> ask(() -> store.read(slot.key), slot::accept, found -> then.run()));
     }
 
-    public void readJob(Runnable then) {
+    void readJob(Runnable then) {
         ask(() -> store.read(job.key), job::accept, found -> {
             listed &= found.isPresent();
             noteJob();
@@ -121,7 +124,7 @@ public final class JobRecords {
     }
 
     /** Writes the job's record. The callback gets false if another was there, which {@link #job} returns then. */
-    public void write(JobRecord next, Consumer<Boolean> written) {
+    void write(JobRecord next, Consumer<Boolean> written) {
         job.write(rules.withNext(next), done -> {
             noteJob();
             written.accept(done);
@@ -129,12 +132,12 @@ public final class JobRecords {
     }
 
     /** Writes the slot record. The callback gets false if another was there, which {@link #slot} returns then. */
-    public void write(SlotRecord next, Consumer<Boolean> written) {
+    void write(SlotRecord next, Consumer<Boolean> written) {
         slot.write(next, written);
     }
 
     /** Reads the token of the first candidate of an election; 0 if there is none. */
-    public void leaderOf(String election, LongConsumer token) {
+    void leaderOf(String election, LongConsumer token) {
         ask(
                 () -> ElectionQueue.first(store, election),
                 first -> {},
@@ -142,7 +145,7 @@ public final class JobRecords {
     }
 
     /** Treats what was read as a failure of the store, and tries again later. */
-    public void refuse(String why, Runnable again) {
+    void refuse(String why, Runnable again) {
         failed(new StoreException(keys.record() + ": " + why), again);
     }
 
@@ -224,7 +227,10 @@ public final class JobRecords {
     private <A> void ask(Supplier<CompletionStage<A>> request, Consumer<A> parse, Consumer<A> answered) {
         long asked = epoch;
         timer = null;
-        retryAt = null;
+        if (retryAt != null) {
+            retryAt = null;
+            retryChanged.run();
+        }
         CompletionStage<A> answer;
         try {
             answer = request.get();
@@ -261,6 +267,6 @@ public final class JobRecords {
         failures++;
         retryAt = loop.now().plusNanos(delayNanos).wallTime();
         timer = loop.schedule(delayNanos, again);
-        failed.run();
+        retryChanged.run();
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * it, the candidate asks for a turn. While nothing is overdue, that costs two reads after each slot, at most every five
  * seconds and at least every minute. Runs on the loop.
  */
-public final class Standby {
+final class Standby {
     /** A leader that has the job claims a slot sooner, also right after it was elected. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
@@ -49,18 +49,11 @@ public final class Standby {
      * @param election that of this candidate
      * @param changed called when {@link #asksForTurn} has changed
      */
-    public Standby(
-            Scheduler loop,
-            JobRecords records,
-            JobRules rules,
-            JobReports reports,
-            String election,
-            Duration ttl,
-            Runnable changed) {
+    Standby(Job job, Scheduler loop, String election, Duration ttl, Runnable changed) {
         this.loop = loop;
-        this.records = records;
-        this.rules = rules;
-        this.reports = reports;
+        this.records = job.records();
+        this.rules = job.rules();
+        this.reports = job.reports();
         this.election = election;
         this.ttl = ttl;
         this.changed = changed;
@@ -68,11 +61,11 @@ public final class Standby {
         this.timer = loop.schedule(FIRST_LOOK.toNanos(), this::look);
     }
 
-    public boolean asksForTurn() {
+    boolean asksForTurn() {
         return asks;
     }
 
-    public void stop() {
+    void stop() {
         timer.cancel();
         records.abandon();
     }

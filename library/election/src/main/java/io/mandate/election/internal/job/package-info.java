@@ -1,4 +1,4 @@
-/** Jobs in a store: their keys, the requests for their records, what is reported of them, and who waits for them. */
+/** Runs the jobs of a candidate in its terms, watches them while it follows, and keeps their records. */
 @NullMarked
 package io.mandate.election.internal.job;
 

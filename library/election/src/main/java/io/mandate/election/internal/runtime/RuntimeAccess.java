@@ -2,7 +2,7 @@ package io.mandate.election.internal.runtime;
 
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.internal.FacadeAccess;
-import io.mandate.election.internal.driver.RuntimeDriver;
+import io.mandate.election.internal.loop.RuntimeDriver;
 import java.util.function.Function;
 
 /** Creates runtimes with the clocks of the test kit, and gives workloads the driver of a runtime. Thread-safe. */

@@ -1,0 +1,362 @@
+package io.mandate.election.internal.candidate;
+
+import io.mandate.election.ElectionHealth;
+import io.mandate.election.TermEnd;
+import io.mandate.election.TermListener;
+import io.mandate.election.internal.candidacy.Candidacy;
+import io.mandate.election.internal.candidacy.CandidacyEffect;
+import io.mandate.election.internal.candidacy.CandidacyEvent;
+import io.mandate.election.internal.candidacy.CandidacyOptions;
+import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.loop.LeaseListener;
+import io.mandate.election.internal.loop.MachineDriver;
+import io.mandate.election.internal.loop.StoreLoop;
+import io.mandate.election.internal.session.HeldLease;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.work.SerialExecutor;
+import io.mandate.election.internal.work.UserCodeExecutor;
+import io.mandate.election.internal.work.WorkThreads;
+import io.mandate.election.spi.retry.LogText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives one {@link Candidacy}: executes its effects and sends it the events that follow. Everything runs on the loop
+ * unless it says otherwise.
+ */
+public final class Candidate implements LeaseListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Candidate.class);
+
+    private final StoreLoop loop;
+    private final ElectionOptions options;
+    private final MachineDriver<CandidacyEvent, CandidacyEffect> driver;
+    private final CandidateRequests requests;
+    private final TermHistory history;
+    private final UserCodeExecutor workers;
+    private final Executor callbacks;
+    private final TermListener listener;
+    private final TermReports reports;
+    private final WorkThreads threads;
+    private final boolean ofWorkload;
+    private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
+    private @Nullable HeldTerm term;
+    /** The last term, until its work returns. */
+    private @Nullable HeldTerm working;
+
+    private Scheduler.@Nullable Timer drain;
+    private Scheduler.@Nullable Timer closing;
+
+    private volatile ElectionHealth.State state = ElectionHealth.State.NOT_CAMPAIGNING;
+
+    Candidate(StoreLoop loop, ElectionSettings settings, CandidacyOptions candidacyOptions, TermHistory history) {
+        this.loop = loop;
+        this.options = settings.options();
+        Candidacy candidacy = new Candidacy(candidacyOptions, loop.random());
+        CandidacyEffect.Handler effects = new Effects();
+        this.driver = loop.drive(candidacy::on, new CandidacyEvent.Tick(), effect -> effect.accept(effects));
+        this.history = history;
+        this.workers = settings.workers();
+        this.callbacks = new SerialExecutor(workers);
+        this.listener = settings.listener();
+        this.reports = new TermReports(settings, loop.scheduler());
+        this.requests = new CandidateRequests(loop, options, reports, this::on);
+        this.threads = new WorkThreads("election " + options.name());
+        this.ofWorkload = settings.runtime().workload() != null;
+    }
+
+    public UserCodeExecutor workers() {
+        return workers;
+    }
+
+    /** The threads on which this candidate's work runs. */
+    public WorkThreads threads() {
+        return threads;
+    }
+
+    /** From any thread. */
+    public ElectionHealth.State state() {
+        return state;
+    }
+
+    /**
+     * Begins to campaign. From any thread.
+     *
+     * @param waits false to leave instead of waiting behind other candidates
+     * @throws IllegalStateException if it campaigns already
+     */
+    void campaign(Campaign next, boolean waits) {
+        if (!campaign.compareAndSet(null, next)) {
+            throw new IllegalStateException("candidate " + options.candidate() + " campaigns in election "
+                    + options.name()
+                    + " already: resign, cancel the future of that campaign, or join another candidate for other work");
+        }
+        loop.scheduler().execute(() -> {
+            state = ElectionHealth.State.CAMPAIGNING;
+            reports.campaigns();
+            loop.enrol(this);
+            on(new CandidacyEvent.Campaign(waits, next.isEndless(), next.weight()));
+        });
+    }
+
+    /** The present campaign. From any thread. */
+    public @Nullable Campaign campaign() {
+        return campaign.get();
+    }
+
+    /** Asks the work to finish, or leaves the queue, unless this campaign is over. From any thread. */
+    public void abandon(Campaign unwanted) {
+        loop.scheduler().execute(() -> {
+            if (campaign.get() == unwanted) {
+                on(new CandidacyEvent.Resign());
+            }
+        });
+    }
+
+    /** As {@link #abandon}, for good: after the drain timeout, only running work is waited for. From any thread. */
+    void close(Campaign last) {
+        loop.scheduler().execute(() -> {
+            if (campaign.get() == last) {
+                on(new CandidacyEvent.Resign());
+            }
+            if (campaign.get() == last) {
+                closing = loop.scheduler().schedule(options.drainTimeout().toNanos(), last::closeOverdue);
+            }
+        });
+    }
+
+    /** Begins, or ceases, to ask the leader for a turn. */
+    public void askForTurn(boolean asks) {
+        on(new CandidacyEvent.AskForTurn(asks));
+    }
+
+    /** Ends the term although its holder has not released it. */
+    void giveUpWork() {
+        on(new CandidacyEvent.DrainOverdue());
+        working = null;
+        stopDrain();
+        on(new CandidacyEvent.WorkReturned(true));
+    }
+
+    /** Stops using the lease. From any thread, when the candidate does not campaign. */
+    void discharge() {
+        loop.scheduler().execute(() -> loop.discharge(this));
+    }
+
+    /** The work of a term has returned. Only the first report for a term counts. From any thread. */
+    public void workReturned(HeldTerm of, boolean done) {
+        loop.scheduler().execute(() -> {
+            if (working == of) {
+                working = null;
+                stopDrain();
+                on(new CandidacyEvent.WorkReturned(done));
+            }
+        });
+    }
+
+    @Override
+    public void leaseBegan(HeldLease begun) {
+        on(new CandidacyEvent.LeaseBegan(begun));
+    }
+
+    @Override
+    public void leaseEnded(TermEnd why) {
+        requests.withdraw();
+        on(new CandidacyEvent.LeaseEnded(why));
+    }
+
+    /** There will be no further lease, so the campaign ends. That of a partition ends with its workload. */
+    @Override
+    public void storeClosed() {
+        Campaign futile = campaign.get();
+        if (futile != null && !ofWorkload) {
+            abandon(futile);
+        }
+    }
+
+    @Override
+    public void leaseEndangered(Duration remaining) {
+        HeldTerm endangered = term;
+        if (endangered != null) {
+            callbacks.execute(() -> listener.endangered(endangered.term(), remaining));
+        }
+    }
+
+    private void on(CandidacyEvent event) {
+        driver.on(event);
+    }
+
+    private final class Effects implements CandidacyEffect.Handler {
+        @Override
+        public void enter(CandidacyEffect.Enter effect) {
+            requests.enter(effect);
+        }
+
+        @Override
+        public void look(CandidacyEffect.Look effect) {
+            requests.look(effect);
+        }
+
+        @Override
+        public void remove(CandidacyEffect.Remove effect) {
+            requests.remove(effect);
+        }
+
+        @Override
+        public void withdraw(CandidacyEffect.Withdraw effect) {
+            if (requests.withdraw()) {
+                on(new CandidacyEvent.Withdrawn());
+            }
+        }
+
+        @Override
+        public void watch(CandidacyEffect.Watch effect) {
+            requests.watch(effect.key());
+        }
+
+        @Override
+        public void unwatch(CandidacyEffect.Unwatch effect) {
+            requests.unwatch();
+        }
+
+        @Override
+        public void beginTerm(CandidacyEffect.BeginTerm effect) {
+            long token = effect.token();
+            Campaign begins = campaign.get();
+            if (begins == null) {
+                throw new AssertionError("term " + token + " begins without a campaign");
+            }
+            HeldTerm begun = new HeldTerm(
+                    options,
+                    token,
+                    effect.lease(),
+                    loop.scheduler(),
+                    workers,
+                    reports,
+                    why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(token, why))));
+            term = begun;
+            working = begun;
+            loop.termBegan();
+            state = ElectionHealth.State.LEADING;
+            try {
+                LOG.info(
+                        "term-began election={} candidate={} token={}",
+                        LogText.word(options.name()),
+                        LogText.word(options.candidate()),
+                        token);
+                history.began(token, options.candidate(), wallTime());
+                callbacks.execute(() -> listener.began(begun.term()));
+                reports.began(begun.term());
+                begins.began(begun);
+            } catch (RuntimeException | Error defect) {
+                // No work has the term, so none would return, and the candidate would never campaign again.
+                workReturned(begun, false);
+                throw defect;
+            }
+        }
+
+        @Override
+        public void askToFinish(CandidacyEffect.AskToFinish effect) {
+            HeldTerm asked = term;
+            if (asked != null) {
+                reports.handsOver();
+                asked.askToResign();
+                startDrain(asked);
+                Optional.ofNullable(campaign.get()).ifPresent(Campaign::askedToFinish);
+            }
+        }
+
+        @Override
+        public void outranked(CandidacyEffect.Outranked effect) {
+            Optional.ofNullable(campaign.get()).ifPresent(leads -> leads.outranked(effect.outranked()));
+        }
+
+        @Override
+        public void endTerm(CandidacyEffect.EndTerm effect) {
+            HeldTerm over = term;
+            if (over == null) {
+                return;
+            }
+            term = null;
+            loop.termEnded();
+            state = ElectionHealth.State.CAMPAIGNING;
+            if (!options.releasesWhenDrainTimesOut()) {
+                stopDrain();
+            } else if (drain == null && working != null) {
+                startDrain(over);
+            }
+            TermEnd why = over.end(effect.why());
+            Campaign begun = campaign.get();
+            if (begun != null) {
+                begun.ended();
+            }
+            LOG.info(
+                    "term-ended election={} candidate={} token={} why={}",
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
+                    over.token(),
+                    why);
+            history.ended(over.token(), wallTime(), why);
+            reports.ended(over.term(), why);
+            callbacks.execute(() -> listener.ended(over.term(), why));
+        }
+
+        @Override
+        public void left(CandidacyEffect.Left effect) {
+            state = ElectionHealth.State.NOT_CAMPAIGNING;
+            if (closing != null) {
+                closing.cancel();
+                closing = null;
+            }
+            Campaign over = campaign.getAndSet(null);
+            if (over != null) {
+                over.left(workers);
+            }
+        }
+
+        @Override
+        public void wakeAt(CandidacyEffect.WakeAt effect) {
+            driver.wakeAt(effect.when());
+        }
+    }
+
+    private void startDrain(HeldTerm draining) {
+        stopDrain();
+        drain = loop.scheduler().schedule(options.drainTimeout().toNanos(), () -> {
+            if (draining == working) {
+                drainOverdue(draining);
+            }
+        });
+    }
+
+    private void stopDrain() {
+        if (drain != null) {
+            drain.cancel();
+            drain = null;
+        }
+    }
+
+    private void drainOverdue(HeldTerm draining) {
+        LOG.warn(
+                "drain-overdue election={} token={} after={}",
+                LogText.word(options.name()),
+                draining.token(),
+                options.drainTimeout());
+        Campaign overdue = campaign.get();
+        if (overdue != null) {
+            overdue.drainOverdue();
+        }
+        if (options.releasesWhenDrainTimesOut()) {
+            on(new CandidacyEvent.DrainOverdue());
+        }
+    }
+
+    private Instant wallTime() {
+        return loop.scheduler().now().wallTime();
+    }
+}

@@ -1,0 +1,145 @@
+package io.mandate.election.internal.candidate;
+
+import io.mandate.election.internal.candidacy.CandidacyEffect;
+import io.mandate.election.internal.candidacy.CandidacyEvent;
+import io.mandate.election.internal.loop.StoreLoop;
+import io.mandate.election.internal.queue.CandidateKeys;
+import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.Watch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the requests of one candidacy to the store, and turns the answers into its events. Runs on the loop. */
+final class CandidateRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(CandidateRequests.class);
+
+    private final StoreLoop loop;
+    private final LeaseStore store;
+    private final ElectionOptions options;
+    private final TermReports reports;
+    private final Consumer<CandidacyEvent> candidacy;
+    /** The last request; it may still wait in this process. */
+    private @Nullable CompletableFuture<?> last;
+
+    private Watch watch = Watch.NONE;
+    private String watched = "";
+    /** Whether the last list was full: candidates beyond it cannot lead. */
+    private boolean crowded;
+
+    CandidateRequests(
+            StoreLoop loop, ElectionOptions options, TermReports reports, Consumer<CandidacyEvent> candidacy) {
+        this.loop = loop;
+        this.store = loop.store();
+        this.options = options;
+        this.reports = reports;
+        this.candidacy = candidacy;
+    }
+
+    /** The key names the lease, the candidate and the entry, so an existing key was created by an earlier try. */
+    void enter(CandidacyEffect.Enter effect) {
+        long attempt = effect.attempt();
+        ask(attempt, store.compareAndSet(effect.key(), 0, options.candidate(), effect.leaseId()), result -> {
+            if (result instanceof CasResult.Written written) {
+                return new CandidacyEvent.Entered(attempt, written.entry().creation());
+            } else if (result instanceof CasResult.Refused refused && refused.present() != null) {
+                return new CandidacyEvent.Entered(attempt, refused.present().creation());
+            }
+            // There is no such lease: the next renewal will notice it.
+            return new CandidacyEvent.Failed(attempt);
+        });
+    }
+
+    void look(CandidacyEffect.Look effect) {
+        String prefix = CandidateKeys.prefix(options.name());
+        CompletionStage<List<Entry>> entries = switch (effect.purpose()) {
+            case WAIT -> store.list(prefix, LeaseStore.LIST_MAX);
+            case TRY -> ElectionQueue.keysWithLivingLeader(store, options.name());
+            case CHECK -> loop.lanes().polls().list(prefix, LeaseStore.LIST_MAX);
+        };
+        ask(effect.attempt(), entries, found -> {
+            warnIfCrowded(found);
+            // After a failure the candidacy looks again soon.
+            return loop.predecessors().revokeAmong(options.name(), found)
+                    ? new CandidacyEvent.Failed(effect.attempt())
+                    : new CandidacyEvent.Looked(effect.attempt(), found);
+        });
+    }
+
+    private void warnIfCrowded(List<Entry> entries) {
+        boolean full = entries.size() >= LeaseStore.LIST_MAX;
+        if (full && !crowded) {
+            LOG.warn(
+                    "election-crowded election={} candidate={} keys={} remedy=\"a name that fewer keys begin with\"",
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
+                    entries.size());
+        }
+        crowded = full;
+    }
+
+    void remove(CandidacyEffect.Remove effect) {
+        ask(effect.attempt(), store.delete(effect.key(), effect.creation()), deleted -> {
+            reports.keyRemoved();
+            return new CandidacyEvent.Removed(effect.attempt());
+        });
+    }
+
+    /** Drops the last request if it still waits in this process, and returns whether it did. */
+    boolean withdraw() {
+        CompletableFuture<?> unwanted = last;
+        last = null;
+        return unwanted != null && unwanted.cancel(false);
+    }
+
+    private <A> void ask(long attempt, CompletionStage<A> request, Function<A, CandidacyEvent> answered) {
+        if (attempt != CandidacyEffect.STRAY_ATTEMPT) {
+            // A candidacy awaits one answer at a time.
+            withdraw();
+            last = request.toCompletableFuture();
+        }
+        loop.ask(
+                request,
+                (answer, failure) ->
+                        candidacy.accept(answer == null ? new CandidacyEvent.Failed(attempt) : answered.apply(answer)));
+    }
+
+    void watch(String key) {
+        if (!key.equals(watched)) {
+            unwatch();
+            watched = key;
+            Runnable changed = () -> loop.scheduler().execute(() -> {
+                if (key.equals(watched)) {
+                    candidacy.accept(new CandidacyEvent.Changed());
+                }
+            });
+            watch = key.equals(CandidateKeys.prefix(options.name()))
+                    ? watchAll(key, changed)
+                    : store.watch(key, changed);
+        }
+    }
+
+    /** Ignores the keys of other elections whose names begin with this one's. */
+    private Watch watchAll(String prefix, Runnable changed) {
+        return store.watchKeys(prefix, key -> {
+            if (key.isEmpty() || CandidateKeys.canBeCandidate(options.name(), key.get())) {
+                changed.run();
+            }
+        });
+    }
+
+    void unwatch() {
+        watch.close();
+        watch = Watch.NONE;
+        watched = "";
+    }
+}

@@ -1,0 +1,318 @@
+package io.mandate.election.internal.candidate;
+
+import io.mandate.election.ElectionHealth;
+import io.mandate.election.Leader;
+import io.mandate.election.TermRecord;
+import io.mandate.election.TermWork;
+import io.mandate.election.internal.candidacy.CandidacyOptions;
+import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.loop.Monitors;
+import io.mandate.election.internal.loop.Participant;
+import io.mandate.election.internal.loop.RuntimeDriver;
+import io.mandate.election.internal.loop.StoreLoop;
+import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.session.SessionOptions;
+import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.internal.work.SerialExecutor;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One candidate of an election, with its campaigns, observers and history. Shares the loop of its store with others.
+ * Thread-safe.
+ */
+public final class ElectionDriver {
+    private static final AtomicLong CANDIDACIES = new AtomicLong();
+
+    /** How long closing waits for the history, which only people read. */
+    private static final long HISTORY_NANOS_MAX = 1_000_000_000;
+
+    private final ElectionSettings settings;
+    private final LeaseStore store;
+    private final SessionOptions session;
+    private final ElectionOptions options;
+    private final RuntimeDriver runtime;
+    private final Participant participant;
+    private final StoreLoop loop;
+    private final long pollNanos;
+    private final TermHistory history;
+    private final Candidate candidate;
+    /** Held while a campaign begins, so that none begins on a candidate that is being closed. */
+    private final Object begins = new Object();
+
+    private final Set<Observer> observers = ConcurrentHashMap.newKeySet();
+
+    private volatile Supplier<CompletableFuture<Void>> closeWork = () -> CompletableFuture.completedFuture(null);
+    private volatile @Nullable CompletableFuture<Void> closed;
+
+    /**
+     * Returns a candidate that does not campaign yet, and that its runtime closes.
+     *
+     * @throws IllegalArgumentException if the store cannot hold an election safely
+     * @throws IllegalStateException if the store or the runtime is closed
+     */
+    public static ElectionDriver open(ElectionSettings settings) {
+        ElectionDriver opened = new ElectionDriver(settings);
+        settings.runtime().add(opened.participant);
+        return opened;
+    }
+
+    private ElectionDriver(ElectionSettings settings) {
+        this.settings = settings;
+        this.store = CheckedStore.of(settings.store());
+        this.session = settings.session();
+        this.options = settings.options();
+        this.runtime = settings.runtime();
+        this.loop = runtime.useLoop(store, session);
+        this.pollNanos = pollNanos(session.ttlMillis(), store.guarantees().watches());
+        this.history = new TermHistory(
+                loop.lanes().histories(),
+                options.name(),
+                options.historyLength(),
+                loop.scheduler(),
+                loop.random(),
+                loop.historyWarnings());
+        CandidacyOptions candidacy = new CandidacyOptions(
+                options.name(),
+                CANDIDACIES.incrementAndGet(),
+                options.priority(),
+                pollNanos,
+                loop.predecessors().ownMark());
+        this.candidate = new Candidate(loop, settings, candidacy, history);
+        this.participant = new Participant(
+                "election " + options.name(),
+                options.leavesAtShutdown(),
+                this::closeAsync,
+                candidate.threads()::requireOtherThread);
+    }
+
+    /**
+     * With a watch, polls are a fallback. Without one, a candidate polls twice in a TTL, so that a hand-over takes no
+     * longer than a failover.
+     */
+    private static long pollNanos(long ttlMillis, boolean watches) {
+        long millis = watches ? Math.max(2_000, Math.min(30_000, 5 * ttlMillis)) : Math.min(5_000, ttlMillis / 2);
+        return millis * 1_000_000;
+    }
+
+    public ElectionOptions options() {
+        return options;
+    }
+
+    public Duration ttl() {
+        return Duration.ofMillis(session.ttlMillis());
+    }
+
+    public Monitors monitors() {
+        return runtime.monitors();
+    }
+
+    /** The store, for requests that do not go through the loop. */
+    public LeaseStore store() {
+        return store;
+    }
+
+    /** Opens the same candidate in the election of a job that is spread. */
+    public ElectionDriver openForJob(String election, int weight) {
+        return open(settings.ofJob(election, weight));
+    }
+
+    /** Makes closing this candidate also close work that outlasts its campaigns, and wait for that. */
+    public void alsoClose(Supplier<CompletableFuture<Void>> work) {
+        closeWork = work;
+    }
+
+    /** Unless the caller has taken charge of the end of the JVM. */
+    public void keepJvmAliveUntil(CompletableFuture<?> end) {
+        if (options.leavesAtShutdown()) {
+            runtime.keepJvmAliveUntil(end);
+        }
+    }
+
+    public Candidate candidate() {
+        return candidate;
+    }
+
+    public StoreLoop loop() {
+        return loop;
+    }
+
+    /** Begins a campaign for work. */
+    public <T extends @Nullable Object> WorkCampaign<T> work(TermWork<T> work) {
+        WorkCampaign<T> campaign = new WorkCampaign<>(candidate, work);
+        begin(campaign, true);
+        return campaign;
+    }
+
+    /**
+     * Begins a campaign for a term that the caller holds.
+     *
+     * @param waits false to leave the election instead of waiting behind other candidates
+     */
+    public <H> HeldCampaign<H> hold(boolean waits, Function<Holding, H> handles) {
+        HeldCampaign<H> campaign = new HeldCampaign<>(candidate, handles);
+        begin(campaign, waits);
+        return campaign;
+    }
+
+    /**
+     * Begins an endless campaign, unless one is under way.
+     *
+     * @throws IllegalStateException if the candidate campaigns for other work, or it or its store is closed
+     */
+    public void campaignEndlessly(Campaign endless) {
+        synchronized (begins) {
+            Campaign present = candidate.campaign();
+            if (present == null || !present.isEndless()) {
+                begin(endless, true);
+            }
+        }
+    }
+
+    /** @throws IllegalStateException if the candidate campaigns already, or it or its store is closed */
+    private void begin(Campaign campaign, boolean waits) {
+        synchronized (begins) {
+            requireOpen();
+            runtime.requireOpen(store);
+            candidate.campaign(campaign, waits);
+        }
+    }
+
+    /** Asks the work to finish and leaves the election; completes when the candidate has left. */
+    public CompletableFuture<Void> resign() {
+        Campaign campaign = candidate.campaign();
+        if (campaign == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        campaign.withdraw();
+        candidate.abandon(campaign);
+        return campaign.left().copy();
+    }
+
+    /** Completes when the present campaign is over. */
+    public CompletableFuture<Void> whenLeft() {
+        Campaign campaign = candidate.campaign();
+        return campaign == null ? CompletableFuture.completedFuture(null) : campaign.left();
+    }
+
+    public CompletableFuture<Optional<Leader>> leader() {
+        return ElectionQueue.livingLeader(store, options.name())
+                .thenApply(first -> first.map(Observer::leader))
+                .toCompletableFuture();
+    }
+
+    public CompletableFuture<List<String>> candidates() {
+        return ElectionQueue.livingCandidates(store, options.name())
+                .thenApply(entries -> entries.stream().map(Entry::value).toList())
+                .toCompletableFuture();
+    }
+
+    public CompletableFuture<List<TermRecord>> history() {
+        return TermHistory.read(store, options.name()).toCompletableFuture();
+    }
+
+    /**
+     * Begins to report the leader, until the observer or this candidate is closed.
+     *
+     * @throws IllegalStateException if the candidate is closed
+     */
+    public Observer observe(Consumer<Optional<Leader>> listener) {
+        synchronized (begins) {
+            requireOpen();
+            Observer observer = new Observer(
+                    loop, options.name(), pollNanos, listener, new SerialExecutor(candidate.workers()), observers);
+            observers.add(observer);
+            return observer;
+        }
+    }
+
+    public void requireOpen() {
+        if (isClosed()) {
+            throw new IllegalStateException(
+                    "candidate " + options.candidate() + " of election " + options.name() + " is closed: join again");
+        }
+    }
+
+    public ElectionHealth health() {
+        return new ElectionHealth(candidate.state(), loop.lastFailure());
+    }
+
+    public boolean isClosed() {
+        return closed != null;
+    }
+
+    /**
+     * Returns unless the work of this candidate calls it.
+     *
+     * @param call the call that would wait, for the message
+     * @throws IllegalStateException if this candidate's own work calls it
+     */
+    public void requireOtherThread(String call) {
+        candidate.threads().requireOtherThread(call);
+    }
+
+    /** Leaves the election for good, and completes when the lease is given back if no other candidate uses it. */
+    public CompletableFuture<Void> closeAsync() {
+        CompletableFuture<Void> closing = candidate.threads().afterWork();
+        Campaign last;
+        synchronized (begins) {
+            CompletableFuture<Void> before = closed;
+            if (before != null) {
+                return before.copy();
+            }
+            closed = closing;
+            last = candidate.campaign();
+        }
+        observers.forEach(Observer::close);
+        leaveForGood(last)
+                .runAfterBoth(closeWork.get(), () -> {})
+                .thenApplyAsync(left -> writeHistory(closing), loop.scheduler()::execute)
+                .thenCompose(written -> written)
+                .thenCompose(written -> runtime.releaseLoop(store, session))
+                .whenComplete((released, failure) -> complete(closing));
+        return closing.copy();
+    }
+
+    private CompletableFuture<Void> leaveForGood(@Nullable Campaign last) {
+        if (last == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        last.withdraw();
+        candidate.close(last);
+        return last.left();
+    }
+
+    /** On the loop. If the store does not answer, the loop waits longer than the caller of close. */
+    private CompletableFuture<Void> writeHistory(CompletableFuture<Void> closing) {
+        candidate.discharge();
+        CompletableFuture<Void> written = history.close();
+        if (!written.isDone()) {
+            loop.scheduler().schedule(HISTORY_NANOS_MAX, () -> complete(closing));
+        }
+        return written;
+    }
+
+    /**
+     * Not on the loop, because users' code may depend on this future. Until then the runtime waits for this candidate,
+     * if that is closed meanwhile or the JVM shuts down.
+     */
+    private void complete(CompletableFuture<Void> closing) {
+        if (!closing.isDone()) {
+            candidate.workers().execute(() -> {
+                runtime.remove(participant);
+                closing.complete(null);
+            });
+        }
+    }
+}

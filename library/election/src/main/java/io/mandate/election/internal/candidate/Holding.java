@@ -1,0 +1,51 @@
+package io.mandate.election.internal.candidate;
+
+import io.mandate.election.Term;
+import io.mandate.election.TermEnd;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** A term that belongs to the caller of the campaign until it is released. Thread-safe. */
+public final class Holding {
+    private final HeldTerm term;
+    private final Runnable taken;
+    private final Supplier<CompletableFuture<Void>> release;
+
+    /**
+     * Behind the handle of a term.
+     *
+     * @param taken called when the caller has taken the term: from then on only the caller releases it
+     * @param release called when the caller does nothing under the term any more; may be called again
+     */
+    Holding(HeldTerm term, Runnable taken, Supplier<CompletableFuture<Void>> release) {
+        this.term = term;
+        this.taken = taken;
+        this.release = release;
+    }
+
+    /** The same term behind another handle. */
+    public Holding withRelease(Supplier<CompletableFuture<Void>> other) {
+        return new Holding(term, taken, other);
+    }
+
+    /** The term, which belongs to the caller from now on. */
+    public Term term() {
+        taken.run();
+        return term.term();
+    }
+
+    public boolean isOver() {
+        return term.isOver();
+    }
+
+    /** Releases the term, and completes when the candidate has left the election. */
+    public CompletableFuture<Void> release() {
+        return release.get();
+    }
+
+    /** Ends the term for this reason, if it has not ended before, and releases it. */
+    public CompletableFuture<Void> release(TermEnd why) {
+        term.endHere(why);
+        return release();
+    }
+}

@@ -1,0 +1,102 @@
+package io.mandate.election.internal.job;
+
+import io.mandate.election.ElectionHealth;
+import io.mandate.election.TermAction;
+import io.mandate.election.internal.candidate.Candidate;
+import io.mandate.election.internal.candidate.ElectionDriver;
+import io.mandate.election.internal.candidate.ElectionOptions;
+import io.mandate.election.internal.candidate.HeldTerm;
+import io.mandate.election.internal.handover.HandOverEvent;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.work.InterruptibleRun;
+import io.mandate.election.spi.retry.LogText;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Work that runs once in each term of a candidate, beside its schedules. Runs on the loop. */
+final class EveryTermWork {
+    private static final Logger LOG = LoggerFactory.getLogger(EveryTermWork.class);
+
+    /** Work that fails everywhere must not change the leader as fast as the store can. */
+    private static final long RESIGN_DELAY_NANOS = 1_000_000_000;
+
+    /** So long its weight does not count after a failure: a healthy candidate with less work may lead. */
+    private static final long STAND_BACK_NANOS = 30_000_000_000L;
+
+    private final ElectionDriver election;
+    private final Candidate candidate;
+    private final ElectionOptions options;
+    private final Scheduler scheduler;
+    private final HandOverDriver handOver;
+    private final TermAction work;
+    private @Nullable InterruptibleRun run;
+    private Scheduler.@Nullable Timer standsBack;
+
+    EveryTermWork(ElectionDriver election, HandOverDriver handOver, TermAction work) {
+        this.election = election;
+        this.candidate = election.candidate();
+        this.options = election.options();
+        this.scheduler = election.loop().scheduler();
+        this.handOver = handOver;
+        this.work = work;
+    }
+
+    /** Runs the work. Called once in each term. */
+    void begin(HeldTerm term) {
+        run = new InterruptibleRun(
+                candidate.threads(),
+                () -> work.run(term.term()),
+                thrown -> scheduler.execute(() -> returned(term, thrown)));
+        handOver.on(new HandOverEvent.TermWorkChanged(true));
+        candidate.workers().execute(run);
+    }
+
+    void interrupt() {
+        InterruptibleRun interrupted = run;
+        if (interrupted != null) {
+            interrupted.interrupt();
+            scheduler.schedule(options.drainTimeout().toNanos(), () -> {
+                if (run == interrupted) {
+                    LOG.warn(
+                            "term-work-stuck election={} consequence=\"no other term begins here\" at=\"{}\"",
+                            LogText.word(options.name()),
+                            LogText.escaped(interrupted.where()));
+                }
+            });
+        }
+    }
+
+    private void returned(HeldTerm term, @Nullable Throwable thrown) {
+        run = null;
+        if (thrown != null && !term.isOver()) {
+            LOG.error(
+                    "term-work-failed election={} token={} consequence=\"resigns\"",
+                    LogText.word(term.election()),
+                    term.token(),
+                    thrown);
+            scheduler.schedule(RESIGN_DELAY_NANOS, () -> {
+                if (!term.isOver()) {
+                    standBack();
+                    election.resign();
+                }
+            });
+        }
+        handOver.on(new HandOverEvent.TermWorkChanged(false));
+    }
+
+    boolean standsBack() {
+        return standsBack != null;
+    }
+
+    private void standBack() {
+        if (options.weight() > 0 && standsBack == null) {
+            standsBack = scheduler.schedule(STAND_BACK_NANOS, () -> {
+                standsBack = null;
+                if (candidate.state() != ElectionHealth.State.LEADING) {
+                    election.resign(); // and enters again with its weight
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.mandate.election.internal.job;
+
+import io.mandate.election.internal.candidate.ElectionOptions;
+import io.mandate.election.internal.schedule.JobPolicy;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The settings of a schedule, validated.
+ *
+ * @param timeLimit of one run; empty for none
+ * @param initialDelay counts from when {@code ready} has completed
+ */
+public record ScheduleSettings(
+        JobKeys keys,
+        JobPolicy policy,
+        Optional<Duration> timeLimit,
+        Duration initialDelay,
+        CompletionStage<?> ready,
+        boolean enabled,
+        boolean spread) {
+    private static final Duration TIME_LIMIT_MIN = Duration.ofMillis(1);
+
+    public ScheduleSettings {
+        timeLimit.ifPresent(limit -> ElectionOptions.requireDuration("a time limit", limit, TIME_LIMIT_MIN));
+        ElectionOptions.requireDuration("an initial delay", initialDelay, Duration.ZERO);
+        if (spread && keys.name().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a schedule of election " + keys.election() + " is spread, and has no name: give it one");
+        }
+    }
+
+    String name() {
+        return keys.name();
+    }
+
+    /** Whether the schedule campaigns from its start on. */
+    boolean isReadyAtOnce() {
+        CompletableFuture<?> now = ready.toCompletableFuture();
+        return enabled && initialDelay.isZero() && now.isDone() && !now.isCompletedExceptionally();
+    }
+}

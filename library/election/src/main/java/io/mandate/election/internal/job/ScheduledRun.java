@@ -1,0 +1,115 @@
+package io.mandate.election.internal.job;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.candidate.ElectionDriver;
+import io.mandate.election.internal.candidate.HeldTerm;
+import io.mandate.election.internal.schedule.JobRules;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.work.InterruptibleRun;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a job's work on a worker thread, with its time limit. It may outlast its term. Runs on the loop. */
+final class ScheduledRun {
+    /** Work that heeds its interruption has returned by then. */
+    private static final long STUCK_NANOS = 1_000_000_000;
+
+    private final Job job;
+    private final JobRun run;
+    private final Scheduler scheduler;
+    private final Executor workers;
+    private final Listener listener;
+    private final InterruptibleRun thread;
+    private final List<Scheduler.Timer> timers = new ArrayList<>();
+    private boolean interrupted;
+    private boolean timedOut;
+    private boolean stuck;
+
+    /** Learns what becomes of a run, on the loop. */
+    interface Listener {
+        /** The work ignores its interruption. */
+        void stuck();
+
+        /** The work has returned, or has thrown. */
+        void returned(JobRun ended, @Nullable Throwable thrown);
+    }
+
+    ScheduledRun(Job job, HeldTerm term, JobRun run, ElectionDriver election, Listener listener) {
+        Scheduler loop = election.loop().scheduler();
+        this.job = job;
+        this.run = run;
+        this.scheduler = loop;
+        this.workers = election.candidate().workers();
+        this.listener = listener;
+        this.thread = new InterruptibleRun(
+                election.candidate().threads(),
+                () -> {
+                    // The executor may have been slow.
+                    if (!term.isOver()) {
+                        job.work().run(term.term(), run.slot());
+                    }
+                },
+                thrown -> loop.execute(() -> returned(thrown)));
+    }
+
+    void start() {
+        job.reports().began(run);
+        job.settings()
+                .timeLimit()
+                .ifPresent(limit -> after(limit.toNanos(), () -> {
+                    timedOut = true;
+                    job.reports().timedOut(run, limit);
+                    interrupt("its time limit has passed");
+                }));
+        job.rules()
+                .overrunAfter(run)
+                .ifPresent(wait -> after(
+                        wait.toNanos(), () -> job.reports().stuck(run, "its next slot is overdue", thread.where())));
+        workers.execute(thread);
+    }
+
+    private void after(long nanos, Runnable task) {
+        timers.add(scheduler.schedule(nanos, task));
+    }
+
+    Instant slot() {
+        return run.slot();
+    }
+
+    /** Whether it has ignored an interruption. */
+    boolean isStuck() {
+        return stuck;
+    }
+
+    /** @param why for the log, if the work does not return */
+    void interrupt(String why) {
+        thread.interrupt();
+        if (!interrupted) {
+            interrupted = true;
+            after(STUCK_NANOS, () -> {
+                stuck = true;
+                job.reports().stuck(run, "it ignores its interruption; " + why, thread.where());
+                listener.stuck();
+            });
+        }
+    }
+
+    private void returned(@Nullable Throwable thrown) {
+        timers.forEach(Scheduler.Timer::cancel);
+        Optional<Instant> now = Optional.of(scheduler.now().wallTime());
+        JobRun ended;
+        if (timedOut) {
+            String failure = "interrupted after " + job.settings().timeLimit().orElseThrow();
+            ended = JobRules.ended(run, now, JobRun.Result.TIMED_OUT, failure);
+        } else if (thrown == null) {
+            ended = JobRules.ended(run, now, JobRun.Result.SUCCEEDED, "");
+        } else {
+            ended = JobRules.ended(run, now, JobRun.Result.FAILED, thrown.toString());
+        }
+        listener.returned(ended, thrown);
+    }
+}

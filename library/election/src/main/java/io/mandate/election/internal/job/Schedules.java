@@ -1,0 +1,149 @@
+package io.mandate.election.internal.job;
+
+import io.mandate.election.ScheduledWork;
+import io.mandate.election.TermAction;
+import io.mandate.election.internal.candidacy.CandidacyOptions;
+import io.mandate.election.internal.candidate.ElectionDriver;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.work.WorkThreads;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits the schedules of one candidate, and its work for every term, and passes them to a {@link JobCampaign} on the
+ * loop. The checks run on the caller's thread, so that an impossible start fails at once. Thread-safe: this object's
+ * monitor guards every field.
+ */
+public final class Schedules {
+    /** Most open schedules of one candidate: for more jobs, use one schedule that reads them from a table. */
+    private static final int OPEN_MAX = 1_000;
+
+    private final ElectionDriver election;
+    private final Set<String> names = new HashSet<>();
+    /** The elections of the schedules that are spread. */
+    private final Set<ElectionDriver> spread = new HashSet<>();
+    /** Null until the first work, which most candidates never get. */
+    private @Nullable JobCampaign campaign;
+
+    private boolean hasTermWork;
+
+    private Schedules(ElectionDriver election) {
+        this.election = election;
+    }
+
+    /** Returns the schedules of a new candidate, which are closed with it. */
+    public static Schedules of(ElectionDriver election) {
+        Schedules schedules = new Schedules(election);
+        election.alsoClose(schedules::closeAsync);
+        return schedules;
+    }
+
+    public String electionName() {
+        return election.options().name();
+    }
+
+    /** Returns an operator's access to the jobs of the election. */
+    public JobAdmin admin() {
+        Scheduler clocks = election.loop().scheduler();
+        return new JobAdmin(election.store(), electionName(), () -> clocks.now().wallTime());
+    }
+
+    /**
+     * Starts a schedule.
+     *
+     * @throws IllegalStateException if the candidate is closed, campaigns for other work, or has no room for the name
+     */
+    public synchronized ScheduleDriver start(ScheduleSettings settings, ScheduledWork work) {
+        String name = settings.name();
+        requireRoomFor(name);
+        ScheduleDriver started =
+                settings.spread() ? startSpread(settings, work) : campaign().start(settings, work, () -> release(name));
+        names.add(name);
+        return started;
+    }
+
+    /** Starts a schedule in an election of its own, so that it may run on another instance than the other jobs. */
+    private ScheduleDriver startSpread(ScheduleSettings settings, ScheduledWork work) {
+        String name = electionName() + "/jobs/" + settings.name();
+        ElectionDriver own = election.openForJob(name, rendezvousWeight(name));
+        spread.add(own);
+        WorkThreads threads = election.candidate().threads();
+        ScheduledWork knownHere = (term, slot) -> {
+            // Closing this candidate waits for that work too, so the work must not wait for the closing.
+            threads.entered();
+            try {
+                work.run(term, slot);
+            } finally {
+                threads.left();
+            }
+        };
+        ScheduleDriver started = of(own).startAlone(settings, knownHere, () -> release(settings.name()));
+        started.whenClosed().thenCompose(closed -> own.closeAsync()).thenRun(() -> forget(own));
+        return started;
+    }
+
+    private synchronized ScheduleDriver startAlone(ScheduleSettings settings, ScheduledWork work, Runnable stopped) {
+        election.requireOpen();
+        return campaign().start(settings, work, stopped);
+    }
+
+    /** Hashes the names of the election and the candidate (rendezvous hashing: D. Thaler and C. Ravishankar, 1998). */
+    private int rendezvousWeight(String ofElection) {
+        long seed = ((long) ofElection.hashCode() << Integer.SIZE)
+                ^ Integer.toUnsignedLong(election.options().candidate().hashCode());
+        return 1 + new SplittableRandom(seed).nextInt(CandidacyOptions.WEIGHT_MAX);
+    }
+
+    /** Adds the work of every term, which stays until the election is closed. */
+    public synchronized void runInEveryTerm(TermAction work) {
+        if (hasTermWork) {
+            throw new IllegalStateException(
+                    "election " + electionName() + " has work for every term already: do both in one");
+        }
+        campaign().runInEveryTerm(work);
+        hasTermWork = true;
+    }
+
+    private JobCampaign campaign() {
+        if (campaign == null) {
+            campaign = new JobCampaign(election);
+        }
+        return campaign;
+    }
+
+    private void requireRoomFor(String name) {
+        election.requireOpen();
+        if (names.contains(name)) {
+            throw new IllegalStateException(
+                    "a schedule named '" + name + "' of election " + electionName() + " runs on candidate "
+                            + election.options().candidate() + " already: close it, or name this one differently");
+        }
+        if (names.size() >= OPEN_MAX) {
+            throw new IllegalStateException("candidate " + election.options().candidate() + " of election "
+                    + electionName() + " has " + OPEN_MAX + " schedules, and may have no more: use another election");
+        }
+    }
+
+    private synchronized void release(String name) {
+        names.remove(name);
+    }
+
+    private synchronized void forget(ElectionDriver closed) {
+        spread.remove(closed);
+    }
+
+    /** Closes all schedules. The future completes when all runs have returned, also those of earlier terms. */
+    private synchronized CompletableFuture<Void> closeAsync() {
+        List<CompletableFuture<Void>> closing = new ArrayList<>();
+        if (campaign != null) {
+            closing.add(campaign.closeAsync());
+        }
+        List.copyOf(spread).forEach(own -> closing.add(own.closeAsync()));
+        return CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new));
+    }
+}
