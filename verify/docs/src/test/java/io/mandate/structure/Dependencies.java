@@ -3,8 +3,10 @@ package io.mandate.structure;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
@@ -48,29 +50,31 @@ final class Dependencies {
      */
     SortedSet<Arrow> runningBack() {
         NavigableSet<Arrow> back = new TreeSet<>();
-        Set<String> seen = new HashSet<>();
-        for (String part : parts) {
-            if (!seen.contains(part)) {
-                List<String> cycle = parts.stream()
-                        .filter(other -> other.equals(part) || (reaches(part, other) && reaches(other, part)))
-                        .toList();
-                seen.addAll(cycle);
-                List<String> order = bestOrder(cycle);
-                arrows.keySet().stream()
-                        .filter(arrow -> order.contains(arrow.from())
-                                && order.indexOf(arrow.from()) > order.indexOf(arrow.to())
-                                && order.contains(arrow.to()))
-                        .forEach(back::add);
-            }
+        for (List<String> cycle : cycles()) {
+            List<String> order = bestOrder(cycle);
+            arrows.keySet().stream()
+                    .filter(arrow ->
+                            order.indexOf(arrow.from()) > order.indexOf(arrow.to()) && order.contains(arrow.to()))
+                    .forEach(back::add);
         }
         return back;
     }
 
-    private boolean reaches(String from, String to) {
-        return reaches(from, to, arrow -> true);
+    /** Returns the largest sets of two or more parts in which each part reaches every other. */
+    List<List<String>> cycles() {
+        Map<String, Set<String>> reached = new HashMap<>();
+        parts.forEach(part -> reached.put(part, reachedFrom(part, arrow -> true)));
+        return parts.stream()
+                .map(part -> parts.stream()
+                        .filter(other -> reached.getOrDefault(part, Set.of()).contains(other)
+                                && reached.getOrDefault(other, Set.of()).contains(part))
+                        .toList())
+                .filter(cycle -> !cycle.isEmpty())
+                .distinct()
+                .toList();
     }
 
-    private boolean reaches(String from, String to, Predicate<Arrow> usable) {
+    private Set<String> reachedFrom(String from, Predicate<Arrow> usable) {
         Deque<String> next = new ArrayDeque<>(List.of(from));
         Set<String> seen = new HashSet<>();
         while (!next.isEmpty()) {
@@ -81,7 +85,7 @@ final class Dependencies {
                 }
             }
         }
-        return seen.contains(to);
+        return seen;
     }
 
     /** Held and Karp's dynamic programming over subsets: the cheapest way to place each set of parts on top. */
@@ -131,8 +135,8 @@ final class Dependencies {
         Set<Arrow> back = runningBack();
         return arrows.keySet().stream()
                 .filter(arrow -> !back.contains(arrow))
-                .filter(arrow ->
-                        !reaches(arrow.from(), arrow.to(), other -> !other.equals(arrow) && !back.contains(other)))
+                .filter(arrow -> !reachedFrom(arrow.from(), other -> !other.equals(arrow) && !back.contains(other))
+                        .contains(arrow.to()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 }

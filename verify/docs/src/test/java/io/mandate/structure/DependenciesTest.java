@@ -2,6 +2,7 @@ package io.mandate.structure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DependenciesTest {
@@ -29,6 +30,12 @@ class DependenciesTest {
         assertThat(dependencies.runningBack()).containsExactly(new Arrow("d", "a"));
         assertThat(dependencies.drawn())
                 .containsExactly(new Arrow("a", "b"), new Arrow("b", "c"), new Arrow("c", "d"), new Arrow("x", "a"));
+    }
+
+    @Test
+    void cyclesThatShareAPartAreOne() {
+        add("a b", "b a", "b c", "c b", "c d", "d e", "e d", "e f");
+        assertThat(dependencies.cycles()).containsExactly(List.of("a", "b", "c"), List.of("d", "e"));
     }
 
     @Test

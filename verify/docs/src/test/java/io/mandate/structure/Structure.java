@@ -23,10 +23,15 @@ final class Structure {
 
     private static final String ELECTION_TYPES = "election.types";
 
+    private static final String LIBRARY_INTERNALS = "election.internal";
+    private static final String DRIVERS = "io\\.mandate\\.election\\.internal\\.(job|lock|candidate|loop)";
+
     private final Dependencies modules = new Dependencies();
     private final SortedMap<String, Dependencies> packagesByModule = new TreeMap<>();
     /** Numbers of top-level classes. */
     private final SortedMap<String, Integer> classesByPackage = new TreeMap<>();
+    /** The top-level classes of each internal package of the election library. */
+    private final SortedMap<String, Dependencies> classesOfInternals = new TreeMap<>();
 
     private Structure() {}
 
@@ -50,6 +55,10 @@ final class Structure {
         if (type.isTopLevelClass() && !type.getSimpleName().equals("package-info") && !from.startsWith(GENERATED)) {
             classesByPackage.merge(packageName(type), 1, Integer::sum);
         }
+        if (packageName(type).startsWith(LIBRARY_INTERNALS)
+                && !type.getSimpleName().equals("package-info")) {
+            addWithinPackage(type);
+        }
         type.getDirectDependenciesFromSelf().stream()
                 .map(dependency -> dependency.getTargetClass().getBaseComponentType())
                 .filter(target -> target.getPackageName().startsWith(PACKAGES)
@@ -62,6 +71,19 @@ final class Structure {
                         packages.add(from, part(target));
                     }
                 });
+    }
+
+    private void addWithinPackage(JavaClass type) {
+        Dependencies classes = classesOfInternals.computeIfAbsent(packageName(type), name -> new Dependencies());
+        classes.add(topLevelName(type));
+        type.getDirectDependenciesFromSelf().stream()
+                .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                .filter(target -> target.getPackageName().equals(type.getPackageName()))
+                .forEach(target -> classes.add(topLevelName(type), topLevelName(target)));
+    }
+
+    private static String topLevelName(JavaClass type) {
+        return type.getEnclosingClass().map(Structure::topLevelName).orElse(type.getSimpleName());
     }
 
     private static String module(JavaClass type, Pattern pattern) {
@@ -98,8 +120,8 @@ final class Structure {
             return true;
         }
         return type.getDirectDependenciesFromSelf().stream()
-                .map(dependency -> dependency.getTargetClass().getPackageName())
-                .anyMatch(Set.of(PACKAGES + "election.internal.driver", PACKAGES + "election.internal.job")::contains);
+                .anyMatch(dependency ->
+                        dependency.getTargetClass().getPackageName().matches(DRIVERS));
     }
 
     private static String packageName(JavaClass type) {
@@ -113,6 +135,11 @@ final class Structure {
     /** The packages of each module, without {@code io.mandate.} */
     SortedMap<String, Dependencies> packagesByModule() {
         return packagesByModule;
+    }
+
+    /** The classes of each internal package of the election library; a nested class counts as its top-level class. */
+    SortedMap<String, Dependencies> classesOfInternals() {
+        return classesOfInternals;
     }
 
     @Override

@@ -42,4 +42,16 @@ class StructureTest {
         assertThat(back)
                 .allSatisfy((module, arrows) -> assertThat(arrows).as(module).isEmpty());
     }
+
+    @Test
+    void noCycleWithinAnInternalPackageOfTheLibraryHasMoreThanThreeClasses() {
+        assertThat(structure.classesOfInternals())
+                .containsKey("election.internal.job")
+                .allSatisfy((name, classes) -> {
+                    System.out.println(name + ": " + classes.parts().size() + " classes, cycles " + classes.cycles());
+                    assertThat(classes.cycles())
+                            .as(name)
+                            .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(3));
+                });
+    }
 }
