@@ -7,12 +7,14 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.etcdapi.Event;
 import io.mandate.etcdapi.WatchCreateRequest;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
 import io.mandate.store.etcd.EtcdSecurity;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -36,9 +38,7 @@ public final class ResumingWatch {
             .build();
 
     /** Prevents a busy loop when streams break as soon as they are opened. */
-    private static final long PAUSE_MILLIS_MIN = 50;
-
-    private static final long PAUSE_MILLIS_MAX = 1_000;
+    private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     private final StoreClient client;
     private final Keys.WireRange keys;
@@ -48,7 +48,7 @@ public final class ResumingWatch {
     /** The first revision that has not been received whole; 0 to begin with the next change. */
     private long next;
 
-    private long pauseMillis = PAUSE_MILLIS_MIN;
+    private int pausesInARow;
     private boolean finished;
 
     /**
@@ -131,7 +131,7 @@ public final class ResumingWatch {
         if (response.getCanceled()) {
             throw canceled(response);
         }
-        pauseMillis = PAUSE_MILLIS_MIN;
+        pausesInARow = 0;
         if (response.getCreated()) {
             if (next == 0) {
                 next = response.getHeader().getRevision() + 1;
@@ -192,11 +192,10 @@ public final class ResumingWatch {
 
     private void pause() {
         try {
-            TimeUnit.MILLISECONDS.sleep(pauseMillis);
+            TimeUnit.MILLISECONDS.sleep(PAUSES.bound(pausesInARow++).toMillis());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw Status.ABORTED.withDescription("interrupted").asRuntimeException();
         }
-        pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
     }
 }

@@ -15,6 +15,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.mandate.cli.support.ClientLoop;
 import io.mandate.cli.support.SettingException;
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseKeepAliveRequest;
@@ -56,8 +57,8 @@ public final class StoreClient implements AutoCloseable {
     /** The pause between two rounds through all endpoints. */
     private static final long ROUND_PAUSE_MILLIS = 50;
 
-    /** The longest pause between two rounds while waiting for a store to come back. */
-    private static final long WAIT_PAUSE_MILLIS_MAX = 1_000;
+    /** The pauses between rounds while waiting for a store to come back. */
+    private static final Backoff WAIT_PAUSES = Backoff.between(Duration.ofMillis(ROUND_PAUSE_MILLIS), Duration.ofSeconds(1));
 
     /** etcdctl reads the same key to check a member's health. */
     private static final RangeRequest PROBE = RangeRequest.newBuilder()
@@ -203,7 +204,7 @@ public final class StoreClient implements AutoCloseable {
                     unable.accept(none.reasons());
                 }
             }
-            pause(Math.min(ROUND_PAUSE_MILLIS << Math.min(rounds, 10), WAIT_PAUSE_MILLIS_MAX));
+            pause(WAIT_PAUSES.bound(rounds).toMillis());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.server.auth;
 
+import io.mandate.server.retry.DoublingDelay;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ public final class LoginThrottle {
     /** Many clients may share an address. */
     private static final int ADDRESS_FAILURES_FREE = 20;
 
-    private static final long BLOCK_SECONDS_MAX = 60;
+    private static final DoublingDelay BLOCK_SECONDS = new DoublingDelay(1, 60);
     private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     /** Of each table: more than a node can hash until they are forgotten anyway. */
@@ -48,7 +49,7 @@ public final class LoginThrottle {
         if (failures == null || failures.count < free) {
             return false;
         }
-        long seconds = Math.min(BLOCK_SECONDS_MAX, 1L << Math.min(failures.count - free, Integer.SIZE));
+        long seconds = BLOCK_SECONDS.after(failures.count - free);
         return nowNanos - failures.lastNanos < TimeUnit.SECONDS.toNanos(seconds);
     }
 

@@ -7,6 +7,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.NestedWrites;
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,8 +115,7 @@ public final class FileGuard implements Guard<FileDraft> {
     /** A writer gives up after other writers were faster, each time, for so long. */
     private static final long CONTENTION_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long PAUSE_NANOS_FIRST = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(64);
+    private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(1), Duration.ofMillis(64));
 
     private final Path path;
     private final FileOptions options;
@@ -304,7 +304,7 @@ public final class FileGuard implements Guard<FileDraft> {
     private <R extends @Nullable Object> R untilFirst(Term term, WriteUpon<R> write) {
         return attempt(term, () -> {
             long began = System.nanoTime();
-            for (long pauseNanos = PAUSE_NANOS_FIRST; ; pauseNanos = Math.min(PAUSE_NANOS_MAX, 2 * pauseNanos)) {
+            for (int conflicts = 0; ; conflicts++) {
                 Done<R> done = write.done(admit(term));
                 if (done != null) {
                     return done.result();
@@ -314,7 +314,7 @@ public final class FileGuard implements Guard<FileDraft> {
                             "other writers were faster for " + TimeUnit.NANOSECONDS.toSeconds(CONTENTION_NANOS_MAX)
                                     + " s; let fewer write at a time, or try again");
                 }
-                pause(pauseNanos);
+                pause(conflicts);
             }
         });
     }
@@ -329,7 +329,8 @@ public final class FileGuard implements Guard<FileDraft> {
     }
 
     /** Random, so that two writers that met once do not meet again each time. */
-    private static void pause(long nanosMax) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(ThreadLocalRandom.current().nextLong(nanosMax));
+    private static void pause(int conflictsBefore) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(PAUSES.pauseUpToBound(conflictsBefore, ThreadLocalRandom.current())
+                .toNanos());
     }
 }

@@ -1,21 +1,20 @@
 package io.mandate.election.guard.http;
 
+import io.mandate.election.spi.retry.Backoff;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
  * Random pauses that grow, so that writers which collided do not collide again, and a server in trouble is left alone.
  */
 final class Pauses {
-    private static final long CONFLICT_NANOS = 2_000_000;
-    private static final long CONFLICT_NANOS_MAX = 100_000_000;
+    private static final Backoff CONFLICTS = Backoff.between(Duration.ofMillis(2), Duration.ofMillis(100));
 
     /**
      * The first is short, because the longer a writer waits in doubt, the more others write meanwhile; eight of them
      * are more than two seconds on average.
      */
-    private static final long LOSS_NANOS = 4_000_000;
-
-    private static final long LOSS_NANOS_MAX = 1_000_000_000;
+    private static final Backoff LOSSES = Backoff.between(Duration.ofMillis(4), Duration.ofSeconds(1));
 
     /** A round that fails has two requests at least, and a whole one has nine. */
     private static final long ROUNDS_PER_PAUSE = 4;
@@ -26,7 +25,7 @@ final class Pauses {
     private Pauses() {}
 
     static long afterConflict(int conflicts, RandomGenerator random) {
-        return pause(CONFLICT_NANOS, CONFLICT_NANOS_MAX, conflicts, random);
+        return CONFLICTS.pauseUpToBound(conflicts - 1, random).toNanos();
     }
 
     /**
@@ -35,19 +34,17 @@ final class Pauses {
      */
     static long afterSpoiledRound(int rounds, long roundNanos, RandomGenerator random) {
         long unitNanos = Math.min(roundNanos, ROUND_NANOS_MAX);
-        return pause(ROUNDS_PER_PAUSE * unitNanos, ROUNDS_PER_PAUSE_MAX * unitNanos, rounds, random);
+        return Backoff.ofNanos(ROUNDS_PER_PAUSE * unitNanos, ROUNDS_PER_PAUSE_MAX * unitNanos)
+                .pauseUpToBound(rounds - 1, random)
+                .toNanos();
     }
 
     static long afterLoss(int losses, RandomGenerator random) {
-        return pause(LOSS_NANOS, LOSS_NANOS_MAX, 2 * losses - 1, random);
+        return LOSSES.pauseUpToBound(2 * (losses - 1), random).toNanos();
     }
 
     /** Why an operation is given up, for the message of its failure. */
     static String givenUp(String why, int losses) {
         return why + ", after " + losses + " tries: check that the server can be reached";
-    }
-
-    private static long pause(long firstNanos, long nanosMax, int times, RandomGenerator random) {
-        return random.nextLong(Math.min(nanosMax, firstNanos << Math.min(times - 1, 16)) + 1);
     }
 }

@@ -5,6 +5,7 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.spi.retry.Backoff;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -59,8 +60,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     /** With the pauses between them about a second, in which a conflict with each of as many other writers can pass. */
     static final int TRIES_MAX = 10;
 
-    private static final long PAUSE_MILLIS_FIRST = 4;
-    private static final long PAUSE_MILLIS_MAX = 250;
+    private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(4), Duration.ofMillis(250));
 
     private final DataSource dataSource;
     private final JdbcGuardOptions options;
@@ -257,9 +257,9 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
 
     /** Random, so that two writers that met once do not meet again each time. */
     private void pause(Term term, int tries) {
-        long bound = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_FIRST << tries);
         try {
-            Thread.sleep(ThreadLocalRandom.current().nextLong(bound) + 1);
+            Thread.sleep(
+                    PAUSES.pauseUpToBound(tries, ThreadLocalRandom.current()).toMillis() + 1);
         } catch (InterruptedException interrupted) {
             throw GuardException.unchecked(options.resource(), term, interrupted);
         }

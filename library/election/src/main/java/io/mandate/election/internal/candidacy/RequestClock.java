@@ -1,6 +1,8 @@
 package io.mandate.election.internal.candidacy;
 
 import io.mandate.election.internal.time.Moment;
+import io.mandate.election.spi.retry.Backoff;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -9,8 +11,7 @@ import java.util.random.RandomGenerator;
  * driver answers or fails each one; a failed one is sent again after a pause. Confined to its candidacy.
  */
 final class RequestClock {
-    private static final long RETRY_NANOS_MIN = 20_000_000;
-    private static final int RETRY_DOUBLINGS = 6;
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(20), Duration.ofMillis(1_280));
     /**
      * Polls of all candidates of a process are rounded to this many moments per interval, so that they are sent in
      * batches.
@@ -83,9 +84,8 @@ final class RequestClock {
     void failed(long attempt, Moment now) {
         if (attempt == pending) {
             pending = 0;
-            long nanos = RETRY_NANOS_MIN << Math.min(failuresInARow, RETRY_DOUBLINGS);
-            failuresInARow++;
-            due = Optional.of(now.plusNanos(spread(nanos)));
+            due = Optional.of(now.plusNanos(
+                    RETRIES.pauseAroundBound(failuresInARow++, random).toNanos()));
         }
     }
 

@@ -3,6 +3,8 @@ package io.mandate.election.internal.membership;
 import io.mandate.election.internal.plan.Members;
 import io.mandate.election.internal.plan.PlanMember;
 import io.mandate.election.internal.time.Moment;
+import io.mandate.election.spi.retry.Backoff;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,9 +50,10 @@ public final class Membership {
     /** Members of a higher rank wait no longer than this one before they write a plan. */
     private static final int RANK_MAX = 10;
 
-    private static final long RETRY_NANOS_MIN = 20_000_000;
-    private static final int RETRY_DOUBLINGS = 6;
-    private static final int TIMEOUT_DOUBLINGS = 3;
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(20), Duration.ofMillis(1_280));
+
+    /** The timeout of a request grows to this multiple of the first one. */
+    private static final int TIMEOUT_GROWTH_MAX = 8;
 
     private sealed interface State {
         /** @param registered whether the other members see this one */
@@ -243,9 +246,8 @@ public final class Membership {
             if (event.attempt() == awaited) {
                 awaited = 0;
                 changedMeanwhile = false;
-                long nanos = RETRY_NANOS_MIN << Math.min(failuresInARow, RETRY_DOUBLINGS);
-                failuresInARow++;
-                readAt(now.plusNanos(spread(nanos)));
+                readAt(now.plusNanos(
+                        RETRIES.pauseAroundBound(failuresInARow++, random).toNanos()));
             }
         }
 
@@ -336,7 +338,9 @@ public final class Membership {
                 long timeoutNanos = options.answerNanosMax();
                 if (awaited != 0) {
                     timeoutsInARow++;
-                    timeoutNanos = spread(timeoutNanos << Math.min(timeoutsInARow, TIMEOUT_DOUBLINGS));
+                    timeoutNanos = Backoff.ofNanos(timeoutNanos, TIMEOUT_GROWTH_MAX * timeoutNanos)
+                            .pauseAroundBound(timeoutsInARow, random)
+                            .toNanos();
                 }
                 attempts++;
                 awaited = attempts;

@@ -2,6 +2,7 @@ package io.mandate.election.internal.session;
 
 import io.mandate.election.TermEnd;
 import io.mandate.election.internal.time.Moment;
+import io.mandate.election.spi.retry.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -310,8 +311,9 @@ public final class Session {
             long firstNanos = Math.max(GRANT_PAUSE_NANOS_MIN, options.answerNanosMax());
             long longestNanos =
                     Math.min(GRANT_PAUSE_NANOS_MAX, Math.max(GRANT_PAUSE_NANOS_LOW, options.standstillNanos()));
-            long nanos = Math.min(longestNanos, firstNanos << Math.min(grantsBefore, 6));
-            return (long) (nanos * random.nextDouble(0.75, 1.25));
+            return Backoff.ofNanos(firstNanos, longestNanos)
+                    .pauseAroundBound(grantsBefore, random)
+                    .toNanos();
         }
 
         private State.Held warnIfEndangered(State.Held held) {

@@ -2,6 +2,7 @@ package io.mandate.election.store.records;
 
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
@@ -45,7 +46,9 @@ final class Keys {
     private static final int PATIENCE_LATENCIES = 100;
 
     private static final long PATIENCE_NANOS_MIN = 5_000_000_000L;
-    private static final int BACKOFF_DOUBLINGS = 4;
+
+    /** The longest pause after a collision, in latencies. */
+    private static final int BACKOFF_LATENCIES_MAX = 16;
 
     private record Found(VersionedRecord record, KeysRecord keys) {
         boolean isStill(@Nullable Found before) {
@@ -304,7 +307,10 @@ final class Keys {
         /** Writers that collided wait for different times, so that they do not collide again. */
         private long backoffNanos() {
             refusals++;
-            return random.nextLong(1 + (records.latencyNanos() << Math.min(refusals, BACKOFF_DOUBLINGS)));
+            long latencyNanos = records.latencyNanos();
+            return Backoff.ofNanos(latencyNanos, BACKOFF_LATENCIES_MAX * latencyNanos)
+                    .pauseUpToBound(refusals, random)
+                    .toNanos();
         }
 
         /** Completes with false if another client has written meanwhile. */

@@ -27,6 +27,29 @@ class BackoffTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"4, 100, 0, 4", "4, 100, 4, 64", "4, 100, 5, 100", "4, 100, -1, 100", "0, 0, 3, 0", "500, 100, 0, 100"})
+    void eachJitterSpreadsOneRandomNumberOverItsRange(long first, long longest, int failuresBefore, long bound) {
+        Backoff backoff = Backoff.ofNanos(first, longest);
+        SplittableRandom random = new SplittableRandom(1);
+        SplittableRandom twin = new SplittableRandom(1);
+
+        assertThat(backoff.bound(failuresBefore)).hasNanos(bound);
+        for (int i = 0; i < 100; i++) {
+            assertThat(backoff.pauseUpToBound(failuresBefore, random)).hasNanos(twin.nextLong(bound + 1));
+            assertThat(backoff.pauseAroundBound(failuresBefore, random))
+                    .hasNanos((long) (bound * twin.nextDouble(0.75, 1.25)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 1", "1, -1", "1, 9223372036854775807"})
+    void computedTimesOutOfBoundsAreRefused(long firstNanos, long longestNanos) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Backoff.ofNanos(firstNanos, longestNanos))
+                .withMessageContaining("from " + firstNanos + " to " + longestNanos);
+    }
+
+    @ParameterizedTest
     @CsvSource({"PT0S, PT1S", "PT-1S, PT1S", "PT2S, PT1S", "PT1S, PT25H"})
     void pausesOutOfBoundsAreRefused(Duration first, Duration longest) {
         assertThatIllegalArgumentException()

@@ -1,7 +1,9 @@
 package io.mandate.store.aws;
 
+import io.mandate.election.spi.retry.Backoff;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -14,7 +16,7 @@ import software.amazon.awssdk.core.exception.Crc32MismatchException;
 public final class Repeats {
     static final int ATTEMPTS_MAX = 4;
 
-    private static final long PAUSE_MILLIS_FIRST = 25;
+    private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(25), Duration.ofMillis(100));
 
     private static final Set<String> OF_CREDENTIALS = Set.of(
             "UnrecognizedClientException",
@@ -64,7 +66,6 @@ public final class Repeats {
 
     /** Random, and up to 25, 50 and from then on 100 ms. */
     public static long pauseMillis(int attempts) {
-        long millisMax = PAUSE_MILLIS_FIRST << (Math.min(attempts, ATTEMPTS_MAX - 1) - 1);
-        return ThreadLocalRandom.current().nextLong(millisMax / 2, millisMax + 1);
+        return PAUSES.pause(attempts - 1, ThreadLocalRandom.current()).toMillis();
     }
 }

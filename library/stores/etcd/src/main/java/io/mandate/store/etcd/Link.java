@@ -3,6 +3,8 @@ package io.mandate.store.etcd;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.mandate.election.spi.retry.Backoff;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -17,9 +19,7 @@ import java.util.function.LongSupplier;
  */
 final class Link {
     /** Doubled with each new connection, so that a slow handshake gets its time and a slow server is left in peace. */
-    private static final long TIMEOUT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
-
-    private static final long TIMEOUT_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
+    private static final Backoff TIMEOUTS = Backoff.between(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     /** After a connection has lasted this long, the doubling begins anew. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -38,7 +38,7 @@ final class Link {
     private long connectedNanos;
     private long failingSinceNanos;
     private long hurriedNanos;
-    private long timeoutNanos = TIMEOUT_NANOS_MIN;
+    private int reconnectsInARow;
 
     /**
      * Does not connect yet.
@@ -89,12 +89,14 @@ final class Link {
             failingSinceNanos = later(sentNanos, trustedNanos + 1);
         }
         if (nowNanos - connectedNanos > SETTLED_NANOS) {
-            timeoutNanos = TIMEOUT_NANOS_MIN;
+            reconnectsInARow = 0;
         }
-        if (sentNanos - trustedNanos < 0 || nowNanos - failingSinceNanos < timeoutNanos) {
+        if (sentNanos - trustedNanos < 0
+                || nowNanos - failingSinceNanos
+                        < TIMEOUTS.bound(reconnectsInARow).toNanos()) {
             return false;
         }
-        timeoutNanos = Math.min(2 * timeoutNanos, TIMEOUT_NANOS_MAX);
+        reconnectsInARow++;
         connectedNanos = nowNanos;
         connection++;
         return true;

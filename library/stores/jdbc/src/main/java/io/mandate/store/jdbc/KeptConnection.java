@@ -1,10 +1,12 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.records.CasStore;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -40,10 +42,10 @@ final class KeptConnection implements LeaseBinding {
     /** A statement after so many waits keeps proxies from taking the connection for idle. */
     private static final int WAITS_PER_TEST = 20;
 
-    /** Leaves the first login after a reset to the renewal, which is the urgent one. */
-    private static final long PAUSE_MILLIS_MIN = 100;
+    private static final Duration PAUSE_MAX = Duration.ofMillis(3_200);
 
-    private static final long PAUSE_MILLIS_MAX = 3_200;
+    /** The first pause leaves the first login after a reset to the renewal, which is the urgent one. */
+    private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(100), PAUSE_MAX);
 
     private static final SecureRandom KEYS = new SecureRandom();
 
@@ -53,7 +55,7 @@ final class KeptConnection implements LeaseBinding {
     private final CasStore.ConnectionListener listener;
     private final CountDownLatch closed = new CountDownLatch(1);
     /** Only the thread uses it. */
-    private long pauseMillis = PAUSE_MILLIS_MIN;
+    private int triesSinceOpened;
 
     KeptConnection(Connections connections, long ttlMillis, CasStore.ConnectionListener listener) {
         this.connections = connections;
@@ -75,15 +77,15 @@ final class KeptConnection implements LeaseBinding {
     private void keep() {
         try {
             do {
-                pauseMillis = Math.min(PAUSE_MILLIS_MAX, 2 * pauseMillis);
+                triesSinceOpened++;
                 try {
                     use(connections.take());
                 } catch (SQLException | RuntimeException failure) {
-                    if (pauseMillis == PAUSE_MILLIS_MAX && !isClosed()) {
+                    if (PAUSES.bound(triesSinceOpened).equals(PAUSE_MAX) && !isClosed()) {
                         listener.unsupported("no connection can be kept at present: " + failure.getMessage());
                     }
                 }
-            } while (!closed.await(pauseMillis, TimeUnit.MILLISECONDS));
+            } while (!closed.await(PAUSES.bound(triesSinceOpened).toMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException unexpected) {
             close();
         }
@@ -126,7 +128,7 @@ final class KeptConnection implements LeaseBinding {
                 String name = key + "@" + incarnation(connection);
                 if (!name.equals(named)) {
                     named = name;
-                    pauseMillis = PAUSE_MILLIS_MIN;
+                    triesSinceOpened = 0;
                     listener.opened(name);
                 }
                 for (int i = 0; i < WAITS_PER_TEST && !isClosed(); i++) {

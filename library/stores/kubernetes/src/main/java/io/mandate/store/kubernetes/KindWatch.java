@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
@@ -30,8 +31,7 @@ final class KindWatch {
     /** Makes the server begin with all objects that exist. */
     private static final String BEGINNING = "0";
 
-    private static final long PAUSE_MILLIS_MIN = 100;
-    private static final int PAUSE_DOUBLINGS_MAX = 5;
+    private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(100), Duration.ofMillis(3_200));
 
     private final ApiClient api;
     private final String objects;
@@ -108,7 +108,7 @@ final class KindWatch {
                         LogText.escaped(api.name()),
                         LogText.escaped(cause.getMessage()));
             }
-            pauseMillis = PAUSE_MILLIS_MIN << Math.min(failures, PAUSE_DOUBLINGS_MAX);
+            pauseMillis = PAUSES.bound(failures).toMillis();
         }
         unseen.forEach(Runnable::run);
         api.later(pauseMillis, this::open);

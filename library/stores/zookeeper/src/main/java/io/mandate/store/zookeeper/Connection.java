@@ -1,11 +1,13 @@
 package io.mandate.store.zookeeper;
 
+import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.RequestSlots;
 import io.mandate.election.store.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -47,10 +49,8 @@ final class Connection implements AutoCloseable {
     /** ZooKeeper's client tries each server for its share of the session timeout. */
     private static final int SESSION_TIMEOUTS = 3;
 
-    /** The longest pause before a new connection; twice as long after each attempt that failed. */
-    private static final long PAUSE_NANOS = 50_000_000;
-
-    private static final int PAUSE_DOUBLINGS = 4;
+    /** The pauses before a new connection. */
+    private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(50), Duration.ofMillis(800));
 
     /** A connection that breaks earlier is a failure too: a login is refused after connecting. */
     private static final long SUCCESS_NANOS = 2_000_000_000;
@@ -317,7 +317,7 @@ final class Connection implements AutoCloseable {
 
     /** Random, because a server that fails disconnects all its clients at once. */
     private synchronized long pauseNanos() {
-        return ThreadLocalRandom.current().nextLong(PAUSE_NANOS << Math.min(failures++, PAUSE_DOUBLINGS));
+        return PAUSES.pauseUpToBound(failures++, ThreadLocalRandom.current()).toNanos();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.placement;
 
+import io.mandate.server.retry.DoublingDelay;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ final class LeaderBalance {
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     static final long WAIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
     static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+    private static final DoublingDelay WAIT_NANOS = new DoublingDelay(WAIT_NANOS_MIN, WAIT_NANOS_MAX);
 
     /** Whether a group can move to its preferred leader. */
     record GroupView(boolean leads, boolean isOthers, boolean isOtherConnected) {
@@ -38,7 +40,7 @@ final class LeaderBalance {
         long movableSinceNanos;
         boolean tried;
         long triedNanos;
-        long waitNanos = WAIT_NANOS_MIN;
+        int retries;
     }
 
     private final GroupState[] states;
@@ -87,21 +89,21 @@ final class LeaderBalance {
         state.movable = view.isMovable();
         if (state.tried && !view.leads() && nowNanos - state.triedNanos > WAIT_NANOS_MAX) {
             state.tried = false;
-            state.waitNanos = WAIT_NANOS_MIN;
+            state.retries = 0;
         }
     }
 
     private static boolean isDue(GroupState state, long nowNanos) {
         return state.movable
                 && nowNanos - state.movableSinceNanos >= SETTLED_NANOS
-                && (!state.tried || nowNanos - state.triedNanos >= state.waitNanos);
+                && (!state.tried || nowNanos - state.triedNanos >= WAIT_NANOS.after(state.retries));
     }
 
     /** The move that {@link #next} started has succeeded or failed. */
     void ended(int group, long nowNanos) {
         GroupState tried = states[group];
         if (tried.tried) {
-            tried.waitNanos = Math.min(WAIT_NANOS_MAX, 2 * tried.waitNanos);
+            tried.retries++;
         }
         tried.tried = true;
         tried.triedNanos = nowNanos;

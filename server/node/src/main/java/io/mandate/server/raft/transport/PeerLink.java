@@ -3,6 +3,7 @@ package io.mandate.server.raft.transport;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
+import io.mandate.server.retry.DoublingDelay;
 import io.mandate.server.tls.PortTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -61,8 +62,7 @@ final class PeerLink {
      */
     private static final int SILENCE_MILLIS_MAX = 5_000;
 
-    private static final int BACKOFF_FIRST_MILLIS = 20;
-    private static final int BACKOFF_MILLIS_MAX = 500;
+    private static final DoublingDelay BACKOFF_MILLIS = new DoublingDelay(20, 500);
 
     /** A rejected node retries rarely: an operator must act first. */
     private static final int BACKOFF_REFUSED_MILLIS = 2_000;
@@ -174,7 +174,7 @@ final class PeerLink {
 
     /** Counts a failure, so that the next attempt takes the next address. */
     private int backoffMillis() {
-        int millis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_FIRST_MILLIS << Math.min(failures, 5));
+        int millis = (int) BACKOFF_MILLIS.after(failures);
         failures = (failures + 1) & Integer.MAX_VALUE;
         return millis + ThreadLocalRandom.current().nextInt(millis / 2 + 1);
     }
