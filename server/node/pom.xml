@@ -33,7 +33,7 @@
       <groupId>io.mandate</groupId>
       <artifactId>mandate-tls</artifactId>
     </dependency>
-    <!-- For the console only, which asks the library what its keys mean. -->
+    <!-- For the console, which asks the library what its keys mean, and for io.mandate.text. -->
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-election</artifactId>

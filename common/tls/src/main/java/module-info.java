@@ -1,12 +1,9 @@
-/** Certificates, keys and other text files, for Mandate's own modules only. */
+/** Certificates and keys, for Mandate's own modules only. */
 @SuppressWarnings("module") // They are built after this module.
 module io.mandate.tls {
+    requires io.mandate.election;
     requires static org.jspecify;
 
-    exports io.mandate.text to
-            io.mandate.server,
-            io.mandate.store.etcd,
-            io.mandate.store.kubernetes;
     exports io.mandate.tls to
             io.mandate.server,
             io.mandate.store.etcd,

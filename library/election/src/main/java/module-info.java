@@ -4,7 +4,7 @@
  * <p>The packages below {@code io.mandate.election.internal} are for the test kit only, and change without notice.
  * Adapters, guards and integrations use {@code io.mandate.election.spi}.
  */
-@SuppressWarnings("module") // The test kit is built after this module.
+@SuppressWarnings("module") // The modules of the qualified exports are built after this one.
 module io.mandate.election {
     requires transitive java.net.http;
     requires transitive java.sql;
@@ -24,6 +24,14 @@ module io.mandate.election {
     exports io.mandate.election.spi.retry;
     exports io.mandate.election.store;
     exports io.mandate.election.store.records;
+    exports io.mandate.text to
+            io.mandate.server,
+            io.mandate.store.azure,
+            io.mandate.store.etcd,
+            io.mandate.store.jdbc,
+            io.mandate.store.kubernetes,
+            io.mandate.store.mongodb,
+            io.mandate.tls;
 
     // Deprecated forwards (UPGRADING.md).
     exports io.mandate.election.schedule;
