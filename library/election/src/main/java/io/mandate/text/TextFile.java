@@ -13,6 +13,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A text in UTF-8 or UTF-16, with or without a byte order mark. Other encodings cannot be told apart, so they are not
@@ -79,33 +80,52 @@ public final class TextFile {
 
     /** The text without its byte order mark. Bytes that are no character are refused. */
     public String text() {
-        CharBuffer decoded = CharBuffer.allocate(bytes.length);
-        boolean failed = charset.newDecoder()
-                .decode(ByteBuffer.wrap(bytes), decoded, true)
-                .isError();
-        if (failed) {
-            throw unreadableIn(decoded.flip().chars().filter(c -> c == '\n').count() + 1);
-        }
-        return lenientText();
+        String text = lenientText();
+        requireReadable(Long.MAX_VALUE);
+        return text;
     }
 
-    /** The first line without its end, such as a password. What follows may be in any encoding. */
+    /** The lines of {@link #text} without their ends. In UTF-8 they may have zero bytes, as some secrets do. */
+    public List<String> lines() {
+        String text = charset.equals(UTF_8) ? decoded() : lenientText();
+        requireReadable(Long.MAX_VALUE);
+        return text.lines().toList();
+    }
+
+    /** The first line without its end, such as a password; blanks are part of it. What follows may be any bytes. */
     public String firstLine() {
-        String line = lenientText().lines().findFirst().orElse("");
-        if (line.indexOf(UNREADABLE) >= 0) {
-            throw unreadableIn(1);
-        }
+        String line = withoutZeros(decoded().lines().findFirst().orElse(""));
+        requireReadable(1);
         return line;
     }
 
     /** As {@link #text}, with {@link #UNREADABLE} for such bytes: for formats whose comments may be in any encoding. */
     public String lenientText() {
+        return withoutZeros(decoded());
+    }
+
+    private String decoded() {
         String text = new String(bytes, charset);
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+
+    /** Refuses bytes that are no character, unless they come after the line {@code lastLine}. */
+    private void requireReadable(long lastLine) {
+        CharBuffer readable = CharBuffer.allocate(bytes.length);
+        if (charset.newDecoder().decode(ByteBuffer.wrap(bytes), readable, true).isError()) {
+            long line = (readable.flip().toString() + UNREADABLE).lines().count();
+            if (line <= lastLine) {
+                throw unreadableIn(line);
+            }
+        }
+    }
+
+    private String withoutZeros(String text) {
         if (text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException(
                     origin + " has zero bytes, so it is no text in UTF-8 or UTF-16: save it as UTF-8");
         }
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return text;
     }
 
     /** The refusal of an {@link #UNREADABLE} character in a line, counted from 1. */

@@ -41,7 +41,21 @@ class TextFileTest {
     }
 
     @Test
+    void whatFollowsTheFirstLineMayBeAnyBytes() {
+        assertThat(of("first\n\0", "UTF-8").firstLine()).isEqualTo("first");
+        assertThat(of("first\ré", "ISO-8859-1").firstLine()).isEqualTo("first");
+    }
+
+    @Test
+    void everyCharacterOfUtf8CanBePartOfASecret() {
+        assertThat(of("se\uFFFDcret\n", "UTF-8").firstLine()).isEqualTo("se\uFFFDcret");
+        assertThat(of("user:se\0cret\r\n\uFFFD", "UTF-8").lines()).containsExactly("user:se\0cret", "\uFFFD");
+    }
+
+    @Test
     void utf32IsRefused() {
+        assertThatThrownBy(of("text", "UTF-32LE")::firstLine).hasMessageContaining("zero bytes");
+        assertThatThrownBy(of("text", "UTF-32LE")::lines).hasMessageContaining("zero bytes");
         assertThatThrownBy(of("\uFEFFtext", "UTF-32LE")::text).hasMessageContaining("zero bytes");
     }
 

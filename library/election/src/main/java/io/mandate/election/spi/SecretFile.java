@@ -1,18 +1,15 @@
 package io.mandate.election.spi;
 
 import io.mandate.election.store.StoreException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.mandate.text.TextFile;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Passwords or tokens in a file that somebody replaces while the process runs. The file is in UTF-8, and has at most
- * {@value #BYTES_MAX} bytes. No message shows its content. Thread-safe.
+ * Passwords or tokens in a file that somebody replaces while the process runs. The file is in UTF-8 or UTF-16, with or
+ * without a byte order mark, and has at most {@value #BYTES_MAX} bytes. No message shows its content. Thread-safe.
  */
 public final class SecretFile {
     /** The longest file. */
@@ -53,28 +50,18 @@ public final class SecretFile {
     }
 
     private List<String> read() {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            if (bytes.length > BYTES_MAX) {
-                throw new StoreException(file + " has more than " + BYTES_MAX + " bytes: name a file with " + form);
-            }
-            List<String> lines = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString()
-                    .replaceFirst("^\uFEFF", "")
-                    .lines()
+        List<String> lines;
+        try {
+            lines = TextFile.read(file, BYTES_MAX).lines().stream()
                     .filter(line -> !line.isBlank())
                     .toList();
-            if (lines.isEmpty() || !isValid.test(lines)) {
-                throw new StoreException(file + " is empty, or has another form: write " + form + " into it");
-            }
-            return lines;
-        } catch (IOException failed) {
-            throw new StoreException(
-                    file + " cannot be read (" + failed.getClass().getSimpleName()
-                            + "): name a file in UTF-8 that this process may read, with " + form,
-                    failed);
+        } catch (IllegalArgumentException unreadable) {
+            Throwable cause = Objects.requireNonNullElse(unreadable.getCause(), unreadable);
+            throw new StoreException(unreadable.getMessage() + "; name a file with " + form, cause);
         }
+        if (lines.isEmpty() || !isValid.test(lines)) {
+            throw new StoreException(file + " is empty, or has another form: write " + form + " into it");
+        }
+        return lines;
     }
 }

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SecretFileTest {
     private static SecretFile oneLineIn(Path file) {
@@ -29,11 +33,22 @@ class SecretFileTest {
         assertThat(secret.lines()).containsExactly("second");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void theEncodingAndItsMarkChangeNothing(String charset, @TempDir Path directory) throws IOException {
+        for (String mark : List.of("", "\uFEFF")) {
+            Path file =
+                    Files.writeString(directory.resolve("secret"), mark + "\r\n sécret \r\n", Charset.forName(charset));
+
+            assertThat(oneLineIn(file).lines()).containsExactly(" sécret ");
+        }
+    }
+
     @Test
     void aFileThatWasNeverUsableIsNamedWithoutItsContent(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("file");
         SecretFile secret = oneLineIn(file);
-        assertThatThrownBy(secret::lines).hasMessageContainingAll(file.toString(), "NoSuchFile", "one line");
+        assertThatThrownBy(secret::lines).hasMessageContainingAll(file.toString(), "no such file", "one line");
 
         Files.writeString(file, "hush\nhush");
         assertThatThrownBy(secret::lines).hasMessageContaining("another form").hasMessageNotContaining("hush");

@@ -3,7 +3,7 @@ package io.mandate.store.azure;
 import io.mandate.store.support.BearerToken;
 import io.mandate.store.support.Json;
 import io.mandate.store.support.RenewedCredential.Issued;
-import java.io.IOException;
+import io.mandate.text.TextFile;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -13,7 +13,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +34,9 @@ import java.util.stream.Stream;
  * access token" on a virtual machine, and "OAuth 2.0 client credentials flow" with a federated credential.
  */
 final class ManagedIdentity implements Supplier<Issued<String>> {
+    /** A token has a few thousand. */
+    private static final int TOKEN_FILE_BYTES_MAX = 1 << 20;
+
     private static final String RESOURCE = "https://storage.azure.com/";
 
     /** The metadata service of a virtual machine has the same address everywhere, and answers in milliseconds. */
@@ -161,8 +163,10 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
         }
         String assertion;
         try {
-            assertion = Files.readString(Path.of(tokenFile)).strip();
-        } catch (IOException unreadable) {
+            assertion = TextFile.read(Path.of(tokenFile), TOKEN_FILE_BYTES_MAX)
+                    .text()
+                    .strip();
+        } catch (IllegalArgumentException unreadable) {
             throw new IllegalStateException(
                     "the file " + tokenFile + " that AZURE_FEDERATED_TOKEN_FILE names cannot be read", unreadable);
         }

@@ -1,9 +1,6 @@
 package io.mandate.store.jdbc;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.mandate.text.TextFile;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -13,6 +10,9 @@ import java.util.Properties;
 record PasswordFile(Path file) {
     /** Tokens of IAM have a few thousand. */
     private static final int BYTES_MAX = 65_536;
+
+    private static final String REMEDY =
+            "; name a file whose first line is the password, and replace it by renaming another one";
 
     /**
      * As {@link Login#at}, with the password that the file has at each login.
@@ -34,31 +34,15 @@ record PasswordFile(Path file) {
     }
 
     private String read() {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(BYTES_MAX + 1);
-        } catch (IOException failure) {
-            throw refusal("cannot be read (" + failure.getClass().getSimpleName() + ")");
+        String line;
+        try {
+            line = TextFile.read(file, BYTES_MAX).firstLine();
+        } catch (IllegalArgumentException unreadable) {
+            throw new IllegalArgumentException("the password file " + unreadable.getMessage() + REMEDY, unreadable);
         }
-        if (bytes.length > BYTES_MAX) {
-            throw refusal("has more than " + BYTES_MAX + " bytes");
-        }
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        String line = text.substring(text.startsWith("\uFEFF") ? 1 : 0)
-                .lines()
-                .findFirst()
-                .orElse("");
         if (line.isEmpty()) {
-            throw refusal("has an empty first line");
-        }
-        if (line.indexOf('\uFFFD') >= 0 || line.indexOf('\0') >= 0) {
-            throw refusal("is not in UTF-8");
+            throw new IllegalArgumentException("the password file " + file + " has an empty first line" + REMEDY);
         }
         return line;
-    }
-
-    private IllegalArgumentException refusal(String fault) {
-        return new IllegalArgumentException("the password file " + file + " " + fault
-                + ": name a file whose first line is the password in UTF-8, and replace it by renaming another one");
     }
 }

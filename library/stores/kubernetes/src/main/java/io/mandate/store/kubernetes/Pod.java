@@ -2,7 +2,7 @@ package io.mandate.store.kubernetes;
 
 import io.mandate.store.support.BearerToken;
 import io.mandate.store.support.RenewedCredential.Issued;
-import java.io.IOException;
+import io.mandate.text.TextFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,6 +14,9 @@ import java.util.Optional;
  * @param account the directory with the files of the service account
  */
 record Pod(Map<String, String> environment, Path account) {
+    /** As for any file of certificates. */
+    private static final int FILE_BYTES_MAX = 16 << 20;
+
     private static final String HOST = "KUBERNETES_SERVICE_HOST";
 
     static final Pod CURRENT = new Pod(System.getenv(), Path.of("/var/run/secrets/kubernetes.io/serviceaccount"));
@@ -55,12 +58,12 @@ record Pod(Map<String, String> environment, Path account) {
     /** The kubelet replaces these files when a token or the authority changes. */
     private static String read(Path file) {
         try {
-            String text = Files.readString(file).strip();
+            String text = TextFile.read(file, FILE_BYTES_MAX).text().strip();
             if (text.isEmpty()) {
                 throw new IllegalStateException(file + " of this pod's service account is empty: start the pod again");
             }
             return text;
-        } catch (IOException missing) {
+        } catch (IllegalArgumentException missing) {
             throw new IllegalStateException(
                     "this pod has no service account, because " + file + " cannot be read: see that its"
                             + " automountServiceAccountToken is not false",

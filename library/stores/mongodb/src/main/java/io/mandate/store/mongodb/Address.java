@@ -9,11 +9,9 @@ import com.mongodb.WriteConcern;
 import com.mongodb.spi.dns.DnsClient;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
-import java.io.IOException;
-import java.io.InputStream;
+import io.mandate.text.TextFile;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -167,16 +165,12 @@ final class Address {
         if (file.isEmpty()) {
             return environment.getOrDefault(name, "");
         }
-        try (InputStream content = Files.newInputStream(Path.of(file))) {
-            byte[] bytes = content.readNBytes(FILE_BYTES_MAX + 1);
-            if (bytes.length > FILE_BYTES_MAX) {
-                throw new IOException("it has more than " + FILE_BYTES_MAX + " bytes");
-            }
-            return new String(bytes, StandardCharsets.UTF_8).replaceFirst("[\r\n]+\\z", "");
-        } catch (IOException unreadable) {
+        try {
+            return TextFile.read(Path.of(file), FILE_BYTES_MAX).firstLine();
+        } catch (IllegalArgumentException unreadable) {
             throw new IllegalArgumentException(
-                    "the file " + file + " of " + name + "_FILE cannot be read (" + Causes.describe(unreadable)
-                            + "): name one that has only this value",
+                    "the file of " + name + "_FILE cannot be read (" + unreadable.getMessage()
+                            + "): name one whose first line is the value",
                     unreadable);
         }
     }

@@ -1,0 +1,59 @@
+package io.mandate.store.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PasswordFileTest {
+    private static final String PASSWORD = " sécret";
+
+    private final Path file;
+
+    PasswordFileTest(@TempDir Path directory) {
+        file = directory.resolve("password");
+    }
+
+    private Login login(String url) {
+        return new PasswordFile(file).login(url, new Properties(), Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void theFirstLineIsThePasswordInEachEncoding(String charset) throws IOException, SQLException {
+        String url = "jdbc:h2:mem:password-in-" + charset + ";USER=app";
+        // The first connection creates the database, and sets the password that the others need.
+        try (Connection first = DriverManager.getConnection(url + ";PASSWORD=" + PASSWORD)) {
+            for (String mark : List.of("", "\uFEFF")) {
+                Files.writeString(file, mark + PASSWORD + "\r\nrotated on Monday\r\n", Charset.forName(charset));
+
+                try (Connection second = login(url).open()) {
+                    assertThat(second.getCatalog()).isEqualTo(first.getCatalog());
+                }
+            }
+        }
+    }
+
+    @Test
+    void latin1IsRefusedWithoutThePassword() throws IOException {
+        Files.writeString(file, PASSWORD, StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> login("jdbc:h2:mem:"))
+                .hasMessageContainingAll(file.toString(), "save it as UTF-8")
+                .hasMessageNotContaining("cret");
+    }
+}
