@@ -3,10 +3,6 @@ package io.mandate.store.etcd;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.mandate.election.spi.retry.Causes;
-import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalDelete;
 import io.mandate.election.store.ConditionalPut;
@@ -14,36 +10,16 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
-import io.mandate.etcdapi.KVGrpc;
-import io.mandate.etcdapi.KeyValue;
-import io.mandate.etcdapi.LeaseGrantRequest;
-import io.mandate.etcdapi.LeaseGrpc;
-import io.mandate.etcdapi.LeaseRevokeRequest;
-import io.mandate.etcdapi.RangeRequest;
-import io.mandate.etcdapi.RangeResponse;
-import io.mandate.etcdapi.RequestOp;
-import io.mandate.etcdapi.ResponseOp;
-import io.mandate.etcdapi.TxnRequest;
-import io.mandate.etcdapi.TxnResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The election library's store on anything that speaks etcd v3: a Mandate cluster, a Mandate node in this JVM, or etcd
@@ -65,40 +41,28 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class EtcdStore implements LeaseStore {
-    private static final Logger LOG = LoggerFactory.getLogger(EtcdStore.class);
-
     private static final long MANDATE_TTL_MILLIS_MIN = 100;
     private static final long ETCD_TTL_MILLIS_MIN = 2_000;
     private static final long ETCD_TTL_MILLIS_STEP = 1_000;
 
-    static final int RESPONSE_BYTES_MAX = 64 << 20;
-
     private final Endpoints endpoints;
-    private final Unary unary;
-    private final Unary ofLeases;
-    private final KeepAlives keepAlives;
-    /** Each lease that is bound to its connection has a stream of its own. */
-    private final Map<Long, KeepAlives> bound = new ConcurrentHashMap<>();
-
+    private final KeyReads reads;
+    private final KeyWrites writes;
+    private final Leases leases;
     private final Watches watches;
-    private final RequestIds requestIds = new RequestIds();
     private final StoreGuarantees guarantees;
-    private final AtomicBoolean raisedTtlTold = new AtomicBoolean();
     private final int groups;
-    private final long timeoutMillis;
-    /**
-     * The TTLs granted here: answers to renewals have whole seconds, rounded up, which would promise too much. Leases
-     * are renewed by the connection that granted them.
-     */
-    private final Map<Long, Long> ttlMillisByLease = new ConcurrentHashMap<>();
 
     private EtcdStore(Endpoints endpoints, Duration requestTimeout, int group) {
+        long timeoutMillis = requestTimeout.toMillis();
+        StoreFailures failures = new StoreFailures(endpoints.name(), timeoutMillis);
+        RequestIds requestIds = new RequestIds();
+        Unary ofKeys = new Unary(endpoints, Endpoints.Lane.KEYS, requestTimeout);
         this.endpoints = endpoints;
-        this.unary = new Unary(endpoints, Endpoints.Lane.KEYS, requestTimeout);
-        this.ofLeases = new Unary(endpoints, Endpoints.Lane.LEASES, requestTimeout);
-        this.keepAlives = new KeepAlives(endpoints, requestTimeout, KeepAlives.Streams.PLAIN);
+        this.reads = new KeyReads(ofKeys, failures);
+        this.writes = new KeyWrites(ofKeys, requestIds, failures);
+        this.leases = new Leases(endpoints, requestTimeout, requestIds, failures);
         this.watches = new Watches(endpoints);
-        this.timeoutMillis = requestTimeout.toMillis();
         this.groups = new Greeting(endpoints, timeoutMillis).askGroups(group);
         boolean mandate = groups > 0;
         this.guarantees = new StoreGuarantees(
@@ -131,7 +95,7 @@ public final class EtcdStore implements LeaseStore {
         List<ManagedChannelBuilder<?>> builders =
                 options.security().channelBuilders(Endpoint.parseAll(options.endpoints()));
         builders.forEach(builder -> customizer.accept(
-                builder.maxInboundMessageSize(RESPONSE_BYTES_MAX).directExecutor()));
+                builder.maxInboundMessageSize(Refusals.RESPONSE_BYTES_MAX).directExecutor()));
         Endpoints endpoints = new Endpoints(
                 builders.stream().map(ManagedChannelBuilder::build).toList(),
                 builders.stream().map(ManagedChannelBuilder::build).toList(),
@@ -219,247 +183,77 @@ public final class EtcdStore implements LeaseStore {
 
     @Override
     public CompletableFuture<Optional<Entry>> read(String key) {
-        RangeRequest range = RangeRequest.newBuilder().setKey(key(key)).build();
-        return range(range).thenApply(EtcdStore::first);
-    }
-
-    private static Optional<Entry> first(RangeResponse answer) {
-        return answer.getKvsList().stream().findFirst().map(EtcdStore::entry);
+        return reads.read(key);
     }
 
     @Override
     public CompletableFuture<List<Optional<Entry>>> readAll(List<String> keys) {
-        RequestLimits.requireBatch(keys.size());
-        return ranges(keys.stream()
-                        .map(key -> RangeRequest.newBuilder().setKey(key(key)).build())
-                        .toList())
-                .thenApply(answers -> answers.stream().map(EtcdStore::first).toList());
+        return reads.readAll(keys);
     }
 
     @Override
     public CompletableFuture<List<Entry>> list(String prefix, int limit) {
-        return range(thoseWith(prefix, limit)).thenApply(EtcdStore::entries);
+        return reads.list(prefix, limit);
     }
 
     @Override
     public CompletableFuture<List<List<Entry>>> listAll(List<String> prefixes, int limit) {
-        RequestLimits.requireBatch(prefixes.size());
-        return ranges(prefixes.stream().map(prefix -> thoseWith(prefix, limit)).toList())
-                .thenApply(answers -> answers.stream().map(EtcdStore::entries).toList());
-    }
-
-    private static RangeRequest thoseWith(String prefix, int limit) {
-        RequestLimits.requireLimit(limit);
-        ByteString first = key(prefix);
-        return RangeRequest.newBuilder()
-                .setKey(first)
-                .setRangeEnd(endOf(first))
-                .setSortTarget(RangeRequest.SortTarget.CREATE)
-                .setSortOrder(RangeRequest.SortOrder.ASCEND)
-                .setLimit(limit)
-                .build();
-    }
-
-    private static List<Entry> entries(RangeResponse answer) {
-        return answer.getKvsList().stream().map(EtcdStore::entry).toList();
-    }
-
-    private CompletableFuture<List<RangeResponse>> ranges(List<RangeRequest> ranges) {
-        return Batches.ask(ranges, this::rangesAtOnce);
-    }
-
-    /** In one transaction, which only reads. */
-    private CompletableFuture<List<RangeResponse>> rangesAtOnce(List<RangeRequest> ranges) {
-        TxnRequest.Builder all = TxnRequest.newBuilder();
-        ranges.forEach(range -> all.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
-        return translated(unary.ask(KVGrpc.getTxnMethod(), all.build(), StoreMetadata.none()))
-                .thenApply(answer -> answer.getResponsesList().stream()
-                        .map(ResponseOp::getResponseRange)
-                        .toList());
-    }
-
-    private CompletableFuture<RangeResponse> range(RangeRequest range) {
-        return translated(unary.ask(KVGrpc.getRangeMethod(), range, StoreMetadata.none()));
+        return reads.listAll(prefixes, limit);
     }
 
     @Override
     public CompletableFuture<CasResult> compareAndSet(String key, long expectedVersion, String value, long leaseId) {
-        ConditionalPut change = new ConditionalPut(key, expectedVersion, value);
-        TxnRequest txn = swap(change, leaseId);
-        return unary.ask(KVGrpc.getTxnMethod(), attempt -> txn, requestIds.of(leaseId))
-                .thenApply(answer -> swapped(answer, change, leaseId))
-                .exceptionally(failure -> {
-                    requireNoSuchLease(leaseId, failure);
-                    return new CasResult.NoSuchLease();
-                });
+        return writes.compareAndSet(key, expectedVersion, value, leaseId);
     }
 
     @Override
     public CompletableFuture<List<CasResult>> compareAndSetAll(List<ConditionalPut> changes, long leaseId) {
-        RequestLimits.requireBatchOfWrites(
-                changes.stream().map(ConditionalPut::key).toList());
-        return Batches.ask(changes, some -> swapAtOnce(some, leaseId));
-    }
-
-    private CompletableFuture<List<CasResult>> swapAtOnce(List<ConditionalPut> changes, long leaseId) {
-        TxnRequest txn = Transactions.all(
-                changes.stream().map(change -> swap(change, leaseId)).toList());
-        return unary.ask(KVGrpc.getTxnMethod(), attempt -> txn, requestIds.of(leaseId))
-                .thenApply(answer -> IntStream.range(0, changes.size())
-                        .mapToObj(i -> swapped(answer.getResponses(i).getResponseTxn(), changes.get(i), leaseId))
-                        .toList())
-                .exceptionally(failure -> {
-                    requireNoSuchLease(leaseId, failure);
-                    return changes.stream()
-                            .<CasResult>map(change -> new CasResult.NoSuchLease())
-                            .toList();
-                });
-    }
-
-    private static TxnRequest swap(ConditionalPut change, long leaseId) {
-        RequestLimits.requireWrite(change.key(), change.expectedVersion(), change.value());
-        return Transactions.swap(
-                ByteString.copyFromUtf8(change.key()),
-                change.expectedVersion(),
-                ByteString.copyFromUtf8(change.value()),
-                leaseId);
-    }
-
-    /** Throws the failure if it has another reason. */
-    private void requireNoSuchLease(long leaseId, Throwable failure) {
-        if (leaseId == 0 || !isNoSuchLease(failure)) {
-            throw translate(failure);
-        }
-    }
-
-    private static CasResult swapped(TxnResponse answer, ConditionalPut change, long leaseId) {
-        RangeResponse range =
-                answer.getResponses(answer.getResponsesCount() - 1).getResponseRange();
-        if (range.getKvsCount() == 0) {
-            return new CasResult.Refused(null);
-        }
-        KeyValue present = range.getKvs(0);
-        boolean oursByAnEarlierAttempt = leaseId != 0
-                && present.getLease() == leaseId
-                && present.getValue().toStringUtf8().equals(change.value());
-        return answer.getSucceeded() || oursByAnEarlierAttempt
-                ? new CasResult.Written(entry(present))
-                : new CasResult.Refused(entry(present));
+        return writes.compareAndSetAll(changes, leaseId);
     }
 
     @Override
     public CompletableFuture<Boolean> delete(String key, long creation) {
-        TxnRequest txn = Transactions.delete(key(key), creation);
-        return translated(unary.ask(KVGrpc.getTxnMethod(), txn, StoreMetadata.none()))
-                .thenApply(TxnResponse::getSucceeded);
+        return writes.delete(key, creation);
     }
 
     @Override
     public CompletableFuture<List<Boolean>> deleteAll(List<ConditionalDelete> removals) {
-        RequestLimits.requireBatchOfWrites(
-                removals.stream().map(ConditionalDelete::key).toList());
-        return Batches.ask(removals, this::deleteAtOnce);
-    }
-
-    private CompletableFuture<List<Boolean>> deleteAtOnce(List<ConditionalDelete> removals) {
-        TxnRequest txn = Transactions.all(removals.stream()
-                .map(removal -> Transactions.delete(key(removal.key()), removal.creation()))
-                .toList());
-        return translated(unary.ask(KVGrpc.getTxnMethod(), txn, StoreMetadata.none()))
-                .thenApply(answer -> answer.getResponsesList().stream()
-                        .map(response -> response.getResponseTxn().getSucceeded())
-                        .toList());
+        return writes.deleteAll(removals);
     }
 
     @Override
     public CompletableFuture<LeaseGrant> grant(long ttlMillis) {
         guarantees.requireElectable(ttlMillis);
-        LeaseGrantRequest request =
-                LeaseGrantRequest.newBuilder().setTTL((ttlMillis + 999) / 1_000).build();
-        return translated(ofLeases.ask(LeaseGrpc.getLeaseGrantMethod(), request, StoreMetadata.ttlMillis(ttlMillis)))
-                .thenApply(granted -> {
-                    if (granted.getTTL() > request.getTTL()) {
-                        tellRaisedTtl(ttlMillis, granted.getTTL() * 1_000);
-                    }
-                    ttlMillisByLease.put(granted.getID(), ttlMillis);
-                    requestIds.begin(granted.getID());
-                    return new LeaseGrant(granted.getID(), ttlMillis);
-                });
-    }
-
-    /** etcd grants no less than one and a half of its election timeouts. That is safe, and delays a failover. */
-    private void tellRaisedTtl(long askedMillis, long grantedMillis) {
-        if (!raisedTtlTold.getAndSet(true)) {
-            LOG.warn(
-                    "ttl-raised store=\"{}\" asked-ms={} granted-ms={} remedy=\"choose that TTL, or shorten the"
-                            + " --election-timeout of the store\"",
-                    LogText.escaped(endpoints.name()),
-                    askedMillis,
-                    grantedMillis);
-        }
+        return leases.grant(ttlMillis);
     }
 
     @Override
     public CompletableFuture<Optional<Long>> renew(long leaseId) {
-        return bound.getOrDefault(leaseId, keepAlives)
-                .renew(leaseId)
-                .thenApply(seconds -> {
-                    if (seconds <= 0) {
-                        forget(leaseId);
-                        return Optional.<Long>empty();
-                    }
-                    return Optional.of(ttlMillisByLease.getOrDefault(leaseId, seconds * 1_000));
-                })
-                .exceptionally(failure -> {
-                    throw translate(failure);
-                });
+        return leases.renew(leaseId);
     }
 
     @Override
     public LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
-        if (groups == 0) {
-            return LeaseStore.super.bindToConnection(lease, graceMillis, listener);
-        }
-        KeepAlives own =
-                new KeepAlives(endpoints, Duration.ofMillis(timeoutMillis), new BoundStreams(graceMillis, listener));
-        bound.put(lease.leaseId(), own);
-        listener.renewNow();
-        return () -> {
-            bound.remove(lease.leaseId(), own);
-            own.close();
-        };
+        return groups == 0
+                ? LeaseStore.super.bindToConnection(lease, graceMillis, listener)
+                : leases.bindToConnection(lease, graceMillis, listener);
     }
 
     @Override
     public CompletableFuture<Void> revoke(long leaseId) {
-        forget(leaseId);
-        LeaseRevokeRequest request =
-                LeaseRevokeRequest.newBuilder().setID(leaseId).build();
-        return ofLeases.ask(LeaseGrpc.getLeaseRevokeMethod(), request, StoreMetadata.none())
-                .<Void>thenApply(revoked -> null)
-                .exceptionally(failure -> {
-                    if (isNoSuchLease(failure)) {
-                        return null;
-                    }
-                    throw translate(failure);
-                });
-    }
-
-    private void forget(long leaseId) {
-        ttlMillisByLease.remove(leaseId);
-        requestIds.forget(leaseId);
+        return leases.revoke(leaseId);
     }
 
     @Override
     public Watch watch(String prefix, Runnable changed) {
-        ByteString first = key(prefix);
-        return watches.add(first, endOf(first), keys -> changed.run());
+        ByteString first = KeyValues.key(prefix);
+        return watches.add(first, KeyValues.endOf(first), keys -> changed.run());
     }
 
     @Override
     public Watch watchKeys(String prefix, Consumer<Optional<String>> changed) {
-        ByteString first = key(prefix);
-        return watches.add(first, endOf(first), keys -> {
+        ByteString first = KeyValues.key(prefix);
+        return watches.add(first, KeyValues.endOf(first), keys -> {
             if (keys.isEmpty()) {
                 changed.accept(Optional.empty());
             }
@@ -467,74 +261,9 @@ public final class EtcdStore implements LeaseStore {
         });
     }
 
-    /**
-     * A transaction that can be repeated without harm.
-     *
-     * @param leaseId the session by which Mandate recognizes repetitions
-     * @param attempts gets the number of each attempt, from 1
-     */
-    CompletableFuture<TxnResponse> transact(TxnRequest txn, long leaseId, IntConsumer attempts) {
-        Unary.OfAttempt<TxnRequest> request = attempt -> {
-            attempts.accept(attempt);
-            return txn;
-        };
-        return translated(unary.ask(KVGrpc.getTxnMethod(), request, requestIds.of(leaseId)));
-    }
-
-    /** Whether the store found the request malformed or too large, and so did nothing. For short answers. */
-    static boolean isRefused(Throwable failure) {
-        Status status = Status.fromThrowable(failure);
-        return status.getCode() == Status.Code.INVALID_ARGUMENT || Refusals.isTooLarge(status);
-    }
-
-    static boolean isNoSuchLease(Throwable failure) {
-        return Status.fromThrowable(failure).getCode() == Status.Code.NOT_FOUND;
-    }
-
-    private <A> CompletableFuture<A> translated(CompletableFuture<A> answer) {
-        return answer.exceptionally(failure -> {
-            throw translate(failure);
-        });
-    }
-
-    /** Everything that is not an answer becomes a failure of the store, with the store's own text. */
-    private StoreException translate(Throwable failure) {
-        Throwable cause = Causes.unwrap(failure);
-        if (cause instanceof StoreException known) {
-            return known;
-        }
-        String words = cause instanceof StatusRuntimeException refused
-                ? refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()
-                        + Refusals.remedy(refused.getStatus())
-                : "no answer within " + timeoutMillis + " ms";
-        return new StoreException("the store at " + endpoints.name() + " refused or failed: " + words, cause);
-    }
-
-    private static ByteString key(String key) {
-        RequestLimits.requireKey(key);
-        return ByteString.copyFromUtf8(key);
-    }
-
-    /** The first key after all with this prefix. */
-    static ByteString endOf(ByteString prefix) {
-        byte[] end = prefix.toByteArray();
-        for (int last = end.length - 1; last >= 0; last--) {
-            if (end[last] != (byte) 0xff) {
-                end[last]++;
-                return ByteString.copyFrom(Arrays.copyOf(end, last + 1));
-            }
-        }
-        // etcd's notation for "to the end".
-        return ByteString.copyFrom(new byte[1]);
-    }
-
-    private static Entry entry(KeyValue kv) {
-        return new Entry(
-                kv.getKey().toStringUtf8(),
-                kv.getValue().toStringUtf8(),
-                kv.getModRevision(),
-                kv.getCreateRevision(),
-                kv.getLease());
+    /** For the transactions of a {@link StoreGuard}. */
+    KeyWrites writes() {
+        return writes;
     }
 
     @Override
@@ -544,8 +273,7 @@ public final class EtcdStore implements LeaseStore {
 
     @Override
     public void close() {
-        keepAlives.close();
-        bound.values().forEach(KeepAlives::close);
+        leases.close();
         watches.close();
         endpoints.close();
     }

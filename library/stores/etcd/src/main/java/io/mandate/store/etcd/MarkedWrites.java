@@ -72,7 +72,8 @@ final class MarkedWrites {
             }
         }
         AtomicInteger attempts = new AtomicInteger();
-        return store.transact(txn.build(), holder.leaseId(), attempts::set)
+        return store.writes()
+                .transact(txn.build(), holder.leaseId(), attempts::set)
                 .handle((answer, failure) -> answer == null
                         ? failed(term, failure, attempts.get())
                         : judged(term, holder, mark, answer, attempts.get() > 1))
@@ -80,14 +81,14 @@ final class MarkedWrites {
     }
 
     private CompletableFuture<GuardedWrite<Long>> failed(Term term, Throwable failure, int attempts) {
-        if (EtcdStore.isNoSuchLease(failure)) {
+        if (Refusals.isNoSuchLease(failure)) {
             // Without its lease the leader has no key either.
             return superseded(term, attempts > 1);
         }
         Throwable cause = Causes.unwrap(failure);
         String why = Causes.describe(cause);
         return CompletableFuture.failedFuture(
-                attempts == 0 || (attempts == 1 && EtcdStore.isRefused(failure))
+                attempts == 0 || (attempts == 1 && Refusals.isRefused(failure))
                         ? GuardException.nothingWritten(resource, why, cause)
                         : unknown(why, cause));
     }
@@ -123,7 +124,7 @@ final class MarkedWrites {
                 .addSuccess(Transactions.put(mark, CANCELLED, holder.leaseId()))
                 .addFailure(Transactions.get(mark))
                 .build();
-        return store.transact(txn, holder.leaseId(), attempt -> {}).handle((answer, failure) -> {
+        return store.writes().transact(txn, holder.leaseId(), attempt -> {}).handle((answer, failure) -> {
             if (answer == null) {
                 throw unknown(
                         "a copy of the request may be on its way, and could not be cancelled", Causes.unwrap(failure));

@@ -6,6 +6,9 @@ import java.util.stream.Stream;
 
 /** What the failures of etcd and Mandate mean. Their codes are too coarse, so all clients go by their texts too. */
 final class Refusals {
+    /** The largest answer that a channel accepts. */
+    static final int RESPONSE_BYTES_MAX = 64 << 20;
+
     /** After these, either the outcome of the request is unknown, or another attempt may succeed. */
     private static final Set<Status.Code> WORTH_REPEATING = Set.of(
             Status.Code.UNAVAILABLE,
@@ -22,6 +25,16 @@ final class Refusals {
     private static final String TOO_MANY_OPERATIONS = "etcdserver: too many operations in txn request";
 
     private Refusals() {}
+
+    /** Whether the store found the request malformed or too large, and so did nothing. For short answers. */
+    static boolean isRefused(Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        return status.getCode() == Status.Code.INVALID_ARGUMENT || isTooLarge(status);
+    }
+
+    static boolean isNoSuchLease(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.NOT_FOUND;
+    }
 
     /** Whether a later attempt, or another member, may succeed. */
     static boolean isWorthRepeating(Status status) {
@@ -56,7 +69,7 @@ final class Refusals {
         }
         if (isTooLarge(status)) {
             return " (write or list less at once: its --max-request-bytes bounds a request, and this client accepts"
-                    + " answers of " + EtcdStore.RESPONSE_BYTES_MAX + " bytes)";
+                    + " answers of " + RESPONSE_BYTES_MAX + " bytes)";
         }
         if (says(status, "etcdserver: corrupt cluster")) {
             return " ('etcdctl alarm list' names the member whose data differ: replace it)";

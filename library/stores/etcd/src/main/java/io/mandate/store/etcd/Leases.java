@@ -1,0 +1,125 @@
+package io.mandate.store.etcd;
+
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.LeaseBinding;
+import io.mandate.election.store.LeaseGrant;
+import io.mandate.etcdapi.LeaseGrantRequest;
+import io.mandate.etcdapi.LeaseGrpc;
+import io.mandate.etcdapi.LeaseRevokeRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Grants, renews and revokes leases, on connections that carry no keys and no watches. Thread-safe. */
+final class Leases {
+    /** Users set the level by the name of the public class. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.mandate.store.etcd.EtcdStore");
+
+    private final Endpoints endpoints;
+    private final Duration requestTimeout;
+    private final RequestIds requestIds;
+    private final StoreFailures failures;
+    private final Unary unary;
+    private final KeepAlives keepAlives;
+    private final AtomicBoolean raisedTtlTold = new AtomicBoolean();
+
+    /** Each lease that is bound to its connection has a stream of its own. */
+    private final Map<Long, KeepAlives> bound = new ConcurrentHashMap<>();
+
+    /**
+     * The TTLs granted here: answers to renewals have whole seconds, rounded up, which would promise too much. Leases
+     * are renewed by the connection that granted them.
+     */
+    private final Map<Long, Long> ttlMillisByLease = new ConcurrentHashMap<>();
+
+    Leases(Endpoints endpoints, Duration requestTimeout, RequestIds requestIds, StoreFailures failures) {
+        this.endpoints = endpoints;
+        this.requestTimeout = requestTimeout;
+        this.requestIds = requestIds;
+        this.failures = failures;
+        this.unary = new Unary(endpoints, Endpoints.Lane.LEASES, requestTimeout);
+        this.keepAlives = new KeepAlives(endpoints, requestTimeout, KeepAlives.Streams.PLAIN);
+    }
+
+    CompletableFuture<LeaseGrant> grant(long ttlMillis) {
+        LeaseGrantRequest request =
+                LeaseGrantRequest.newBuilder().setTTL((ttlMillis + 999) / 1_000).build();
+        return failures.translated(
+                        unary.ask(LeaseGrpc.getLeaseGrantMethod(), request, StoreMetadata.ttlMillis(ttlMillis)))
+                .thenApply(granted -> {
+                    if (granted.getTTL() > request.getTTL()) {
+                        tellRaisedTtl(ttlMillis, granted.getTTL() * 1_000);
+                    }
+                    ttlMillisByLease.put(granted.getID(), ttlMillis);
+                    requestIds.begin(granted.getID());
+                    return new LeaseGrant(granted.getID(), ttlMillis);
+                });
+    }
+
+    /** etcd grants no less than one and a half of its election timeouts. That is safe, and delays a failover. */
+    private void tellRaisedTtl(long askedMillis, long grantedMillis) {
+        if (!raisedTtlTold.getAndSet(true)) {
+            LOG.warn(
+                    "ttl-raised store=\"{}\" asked-ms={} granted-ms={} remedy=\"choose that TTL, or shorten the"
+                            + " --election-timeout of the store\"",
+                    LogText.escaped(endpoints.name()),
+                    askedMillis,
+                    grantedMillis);
+        }
+    }
+
+    CompletableFuture<Optional<Long>> renew(long leaseId) {
+        return bound.getOrDefault(leaseId, keepAlives)
+                .renew(leaseId)
+                .thenApply(seconds -> {
+                    if (seconds <= 0) {
+                        forget(leaseId);
+                        return Optional.<Long>empty();
+                    }
+                    return Optional.of(ttlMillisByLease.getOrDefault(leaseId, seconds * 1_000));
+                })
+                .exceptionally(failure -> {
+                    throw failures.translate(failure);
+                });
+    }
+
+    LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
+        KeepAlives own = new KeepAlives(endpoints, requestTimeout, new BoundStreams(graceMillis, listener));
+        bound.put(lease.leaseId(), own);
+        listener.renewNow();
+        return () -> {
+            bound.remove(lease.leaseId(), own);
+            own.close();
+        };
+    }
+
+    CompletableFuture<Void> revoke(long leaseId) {
+        forget(leaseId);
+        LeaseRevokeRequest request =
+                LeaseRevokeRequest.newBuilder().setID(leaseId).build();
+        return unary.ask(LeaseGrpc.getLeaseRevokeMethod(), request, StoreMetadata.none())
+                .<Void>thenApply(revoked -> null)
+                .exceptionally(failure -> {
+                    if (Refusals.isNoSuchLease(failure)) {
+                        return null;
+                    }
+                    throw failures.translate(failure);
+                });
+    }
+
+    private void forget(long leaseId) {
+        ttlMillisByLease.remove(leaseId);
+        requestIds.forget(leaseId);
+    }
+
+    /** Ends the streams of renewals. The leases stay until they expire. */
+    void close() {
+        keepAlives.close();
+        bound.values().forEach(KeepAlives::close);
+    }
+}
