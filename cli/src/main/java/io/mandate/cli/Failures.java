@@ -2,12 +2,12 @@ package io.mandate.cli;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.FetchException;
-import io.mandate.cli.support.Logging;
-import io.mandate.cli.support.NodeException;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.FetchException;
+import io.mandate.cli.exit.NodeException;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.logging.Logging;
+import io.mandate.cli.output.Terminal;
 import io.mandate.election.store.StoreException;
 import io.mandate.server.memory.MemoryBudget;
 import java.io.PrintWriter;

@@ -1,7 +1,7 @@
 package io.mandate.cli;
 
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.Spelling;
+import io.mandate.cli.arguments.Spelling;
+import io.mandate.cli.exit.SettingException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;

@@ -1,9 +1,9 @@
 package io.mandate.cli;
 
-import io.mandate.cli.support.ClientLoop;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.LiteralArguments;
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.arguments.LiteralArguments;
+import io.mandate.cli.connect.ClientLoop;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Terminal;
 import io.mandate.demo.OwnJvm;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;

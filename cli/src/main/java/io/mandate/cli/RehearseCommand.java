@@ -1,7 +1,7 @@
 package io.mandate.cli;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.NodeException;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.NodeException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.mandate.cli;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Spelling;
-import io.mandate.cli.support.Terminal;
-import io.mandate.cli.support.WrongValue;
+import io.mandate.cli.arguments.Spelling;
+import io.mandate.cli.arguments.WrongValue;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Terminal;
 import java.io.PrintWriter;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.exit.ExitCode;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.server.FreePorts;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.exit.ExitCode;
 import io.mandate.etcdapi.CompactionRequest;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.KVGrpc;

@@ -2,7 +2,7 @@ package io.mandate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.exit.ExitCode;
 import io.mandate.server.FreePorts;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

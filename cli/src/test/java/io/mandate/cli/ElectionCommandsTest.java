@@ -3,7 +3,7 @@ package io.mandate.cli;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.exit.ExitCode;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Schedule;

@@ -2,7 +2,7 @@ package io.mandate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.exit.ExitCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

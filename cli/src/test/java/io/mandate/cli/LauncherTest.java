@@ -3,7 +3,7 @@ package io.mandate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.exit.ExitCode;
 import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.exit.ExitCode;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.store.etcd.EtcdStore;

@@ -1,7 +1,7 @@
 package io.mandate.cli.auth;
 
 import io.mandate.cli.client.StoreClient;
-import io.mandate.cli.support.Fields;
+import io.mandate.cli.output.Fields;
 import io.mandate.etcdapi.AuthDisableRequest;
 import io.mandate.etcdapi.AuthEnableRequest;
 import io.mandate.etcdapi.AuthGrpc;

@@ -3,7 +3,7 @@ package io.mandate.cli.auth;
 import io.grpc.MethodDescriptor;
 import io.mandate.cli.client.RequestOptions;
 import io.mandate.cli.client.StoreClient;
-import io.mandate.cli.support.Fields;
+import io.mandate.cli.output.Fields;
 import java.util.List;
 
 /** Sends the one request of a command about users and roles, and prints its answer. */

@@ -1,6 +1,6 @@
 package io.mandate.cli.auth;
 
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.text.TextFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

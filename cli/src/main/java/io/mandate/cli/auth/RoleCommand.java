@@ -2,8 +2,8 @@ package io.mandate.cli.auth;
 
 import com.google.protobuf.ByteString;
 import io.mandate.cli.client.Keys;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Fields;
 import io.mandate.etcdapi.AuthGrpc;
 import io.mandate.etcdapi.AuthRoleAddRequest;
 import io.mandate.etcdapi.AuthRoleDeleteRequest;

@@ -1,7 +1,7 @@
 package io.mandate.cli.auth;
 
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Terminal;
 import io.mandate.etcdapi.AuthGrpc;
 import io.mandate.etcdapi.AuthUserAddRequest;
 import io.mandate.etcdapi.AuthUserChangePasswordRequest;

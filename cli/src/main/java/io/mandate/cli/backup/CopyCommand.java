@@ -1,14 +1,14 @@
 package io.mandate.cli.backup;
 
+import io.mandate.cli.arguments.Bounds;
 import io.mandate.cli.client.Keys;
 import io.mandate.cli.client.StoreClient;
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.EndpointOptions;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Output;
-import io.mandate.cli.support.Progress;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.connect.EndpointOptions;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
+import io.mandate.cli.output.Progress;
 import io.mandate.store.etcd.EtcdOptions;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.mandate.cli.client.Keys;
 import io.mandate.cli.client.StoreClient;
-import io.mandate.cli.support.Fields;
+import io.mandate.cli.output.Fields;
 import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.Event;

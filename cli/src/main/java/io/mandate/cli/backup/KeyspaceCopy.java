@@ -5,7 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.mandate.cli.client.MemberFailure;
 import io.mandate.cli.client.ResumingWatch;
-import io.mandate.cli.support.Progress;
+import io.mandate.cli.output.Progress;
 import io.mandate.etcdapi.Event;
 import io.mandate.etcdapi.KeyValue;
 import io.mandate.etcdapi.RangeRequest;

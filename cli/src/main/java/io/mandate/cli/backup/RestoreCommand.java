@@ -2,15 +2,15 @@ package io.mandate.cli.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mandate.cli.arguments.Bounds;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.NodeException;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.logging.Logging;
 import io.mandate.cli.node.MemberFlags;
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Logging;
-import io.mandate.cli.support.NodeException;
-import io.mandate.cli.support.Output;
-import io.mandate.cli.support.Progress;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
+import io.mandate.cli.output.Progress;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.server.InitialCluster;

@@ -1,9 +1,9 @@
 package io.mandate.cli.backup;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.NodeException;
-import io.mandate.cli.support.Output;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.NodeException;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.KeyRange;

@@ -1,9 +1,9 @@
 package io.mandate.cli.client;
 
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.EndpointOptions;
-import io.mandate.cli.support.Output;
+import io.mandate.cli.arguments.Bounds;
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.connect.EndpointOptions;
+import io.mandate.cli.output.Output;
 import io.mandate.store.etcd.EtcdOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -13,8 +13,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.mandate.cli.support.ClientLoop;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.connect.ClientLoop;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.election.spi.retry.Backoff;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.LeaseGrpc;
@@ -58,7 +58,8 @@ public final class StoreClient implements AutoCloseable {
     private static final long ROUND_PAUSE_MILLIS = 50;
 
     /** The pauses between rounds while waiting for a store to come back. */
-    private static final Backoff WAIT_PAUSES = Backoff.between(Duration.ofMillis(ROUND_PAUSE_MILLIS), Duration.ofSeconds(1));
+    private static final Backoff WAIT_PAUSES =
+            Backoff.between(Duration.ofMillis(ROUND_PAUSE_MILLIS), Duration.ofSeconds(1));
 
     /** etcdctl reads the same key to check a member's health. */
     private static final RangeRequest PROBE = RangeRequest.newBuilder()

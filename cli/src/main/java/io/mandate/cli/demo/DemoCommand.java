@@ -1,11 +1,11 @@
 package io.mandate.cli.demo;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Logging;
-import io.mandate.cli.support.Patience;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.StoreAddress;
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.connect.Patience;
+import io.mandate.cli.connect.StoreAddress;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.logging.Logging;
+import io.mandate.cli.output.Terminal;
 import io.mandate.demo.Demo;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;

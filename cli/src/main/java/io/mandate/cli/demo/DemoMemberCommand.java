@@ -1,8 +1,8 @@
 package io.mandate.cli.demo;
 
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Logging;
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.logging.Logging;
 import io.mandate.demo.ChildProcesses;
 import java.nio.file.Path;
 import java.time.Duration;

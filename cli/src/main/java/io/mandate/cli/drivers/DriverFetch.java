@@ -1,7 +1,7 @@
 package io.mandate.cli.drivers;
 
-import io.mandate.cli.support.Driver;
-import io.mandate.cli.support.FetchException;
+import io.mandate.cli.connect.Driver;
+import io.mandate.cli.exit.FetchException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.mandate.cli.drivers;
 
-import io.mandate.cli.support.Driver;
+import io.mandate.cli.connect.Driver;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,11 +1,11 @@
 package io.mandate.cli.drivers;
 
-import io.mandate.cli.support.Driver;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.FetchException;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Output;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.connect.Driver;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.FetchException;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.mandate.cli.election;
 
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.cli.supervise.SupervisedCommand;
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.SettingException;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Output;
-import io.mandate.cli.support.Progress;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
+import io.mandate.cli.output.Progress;
+import io.mandate.cli.output.Terminal;
 import io.mandate.election.partition.PartitionState;
 import io.mandate.election.partition.WorkloadState;
 import java.util.Optional;

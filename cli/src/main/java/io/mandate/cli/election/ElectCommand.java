@@ -1,8 +1,8 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Output;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.Leadership;

@@ -1,9 +1,9 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.ClientLoop;
-import io.mandate.cli.support.EndpointOptions;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.StoreAddress;
+import io.mandate.cli.connect.ClientLoop;
+import io.mandate.cli.connect.EndpointOptions;
+import io.mandate.cli.connect.StoreAddress;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;

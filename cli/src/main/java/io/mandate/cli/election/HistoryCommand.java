@@ -1,9 +1,9 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Output;
-import io.mandate.cli.support.Table;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
+import io.mandate.cli.output.Table;
 import io.mandate.election.TermRecord;
 import io.mandate.election.spi.StoredElections;
 import java.time.Duration;

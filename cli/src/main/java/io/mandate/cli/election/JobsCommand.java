@@ -1,10 +1,10 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Output;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.Table;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
+import io.mandate.cli.output.Table;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;

@@ -1,6 +1,6 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.Patience;
+import io.mandate.cli.connect.Patience;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;

@@ -1,10 +1,10 @@
 package io.mandate.cli.election;
 
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
 import io.mandate.cli.supervise.SupervisedCommand;
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Output;
 import io.mandate.election.CandidateClosedException;
 import io.mandate.election.DistributedLock;
 import io.mandate.election.ElectionBuilder;

@@ -1,9 +1,9 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Output;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Output;
+import io.mandate.cli.output.Terminal;
 import io.mandate.election.partition.PartitionAdmin;
 import io.mandate.election.partition.WorkloadState;
 import java.util.LinkedHashMap;

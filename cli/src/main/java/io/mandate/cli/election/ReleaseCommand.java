@@ -1,7 +1,7 @@
 package io.mandate.cli.election;
 
+import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.supervise.Releaser;
-import io.mandate.cli.support.ExitCode;
 import io.mandate.demo.OwnJvm;
 import io.mandate.election.Term;
 import io.mandate.election.spi.StoredElections;

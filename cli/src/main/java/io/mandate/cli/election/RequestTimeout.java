@@ -1,6 +1,6 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.DurationConverter;
+import io.mandate.cli.arguments.DurationConverter;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 

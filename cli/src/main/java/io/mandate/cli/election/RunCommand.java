@@ -1,9 +1,9 @@
 package io.mandate.cli.election;
 
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.cli.supervise.SupervisedCommand;
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.SettingException;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import java.time.Duration;

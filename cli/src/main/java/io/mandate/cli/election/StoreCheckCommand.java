@@ -1,12 +1,12 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Output;
-import io.mandate.cli.support.Patience;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.StoreAddress;
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.connect.Patience;
+import io.mandate.cli.connect.StoreAddress;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;

@@ -1,6 +1,6 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.election.partition.MemberState;
 import io.mandate.election.partition.PartitionAdmin;
 import io.mandate.election.partition.PartitionedWorkload;

@@ -1,6 +1,6 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.support.Fields;
+import io.mandate.cli.output.Fields;
 import io.mandate.election.partition.MemberState;
 import io.mandate.election.partition.PartitionState;
 import io.mandate.election.partition.WorkloadState;

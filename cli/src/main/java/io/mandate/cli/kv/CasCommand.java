@@ -1,10 +1,10 @@
 package io.mandate.cli.kv;
 
 import com.google.protobuf.ByteString;
+import io.mandate.cli.arguments.Bounds;
 import io.mandate.cli.client.StoreClient;
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Fields;
 import io.mandate.etcdapi.Compare;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.KeyValue;

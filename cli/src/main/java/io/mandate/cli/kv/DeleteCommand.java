@@ -2,8 +2,8 @@ package io.mandate.cli.kv;
 
 import io.mandate.cli.client.Keys;
 import io.mandate.cli.client.StoreClient;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Fields;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.DeleteRangeResponse;
 import io.mandate.etcdapi.KVGrpc;

@@ -1,7 +1,7 @@
 package io.mandate.cli.kv;
 
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Table;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Table;
 import io.mandate.etcdapi.KeyValue;
 import java.util.List;
 

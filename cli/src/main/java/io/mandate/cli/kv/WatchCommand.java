@@ -1,11 +1,11 @@
 package io.mandate.cli.kv;
 
+import io.mandate.cli.arguments.Bounds;
 import io.mandate.cli.client.Keys;
 import io.mandate.cli.client.ResumingWatch;
 import io.mandate.cli.client.StoreClient;
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Fields;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Fields;
 import io.mandate.etcdapi.Event;
 import io.mandate.etcdapi.KeyValue;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package io.mandate.cli.manual;
 
-import io.mandate.cli.support.ExitCode;
+import io.mandate.cli.exit.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.arguments.Bounds;
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.tls.KeyFileFaults;
 import java.nio.file.Path;

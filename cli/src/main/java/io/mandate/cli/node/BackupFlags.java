@@ -1,7 +1,7 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.server.backup.BackupSchedule;
 import java.nio.file.Path;
 import java.time.Duration;

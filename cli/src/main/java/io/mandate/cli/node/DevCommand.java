@@ -1,7 +1,7 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.arguments.Bounds;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.raft.RaftSettings;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.SettingException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.store.etcd.Endpoint;
 import java.io.IOException;
 import java.net.ServerSocket;

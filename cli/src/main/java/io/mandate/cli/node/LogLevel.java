@@ -2,7 +2,7 @@ package io.mandate.cli.node;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.SettingException;
 import java.util.List;
 import java.util.Locale;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,6 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
 import java.net.URI;

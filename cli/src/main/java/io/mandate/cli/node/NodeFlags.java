@@ -2,10 +2,10 @@ package io.mandate.cli.node;
 
 import static java.util.Objects.requireNonNull;
 
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.SizeConverter;
+import io.mandate.cli.arguments.Bounds;
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.arguments.SizeConverter;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.server.AutoCompaction;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;

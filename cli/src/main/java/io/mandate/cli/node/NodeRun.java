@@ -1,9 +1,9 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Logging;
-import io.mandate.cli.support.NodeException;
-import io.mandate.cli.support.NonBlockingOutput;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.NodeException;
+import io.mandate.cli.logging.Logging;
+import io.mandate.cli.logging.NonBlockingOutput;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.files.DamagedFileException;

@@ -1,8 +1,8 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.Logging;
-import io.mandate.cli.support.NodeException;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.NodeException;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.logging.Logging;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.meter.Quoted;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.mandate.cli.node;
 
+import io.mandate.cli.arguments.Spelling;
 import io.mandate.cli.node.Setting.Shape;
-import io.mandate.cli.support.Spelling;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.mandate.cli.node;
 
+import io.mandate.cli.arguments.LiteralArguments;
+import io.mandate.cli.arguments.Switches;
+import io.mandate.cli.arguments.WrongValue;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.cli.node.Setting.Shape;
 import io.mandate.cli.node.Setting.Source;
-import io.mandate.cli.support.LiteralArguments;
-import io.mandate.cli.support.SettingException;
-import io.mandate.cli.support.Switches;
-import io.mandate.cli.support.WrongValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.mandate.cli.node;
 
+import io.mandate.cli.connect.SecurityOptions;
+import io.mandate.cli.environment.Variables;
 import io.mandate.cli.node.Setting.Source;
-import io.mandate.cli.support.SecurityOptions;
-import io.mandate.cli.support.Variables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.mandate.cli.node;
 
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.server.tls.KeyFileFaults;
 import io.mandate.server.tls.TlsOptions;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.mandate.cli.supervise;
 
-import io.mandate.cli.support.CallerLocale;
-import io.mandate.cli.support.DroppedVariables;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.environment.CallerLocale;
+import io.mandate.cli.environment.DroppedVariables;
+import io.mandate.cli.exit.SettingException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;

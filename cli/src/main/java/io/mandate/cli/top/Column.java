@@ -1,6 +1,6 @@
 package io.mandate.cli.top;
 
-import io.mandate.cli.support.Fields;
+import io.mandate.cli.output.Fields;
 import java.math.BigDecimal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

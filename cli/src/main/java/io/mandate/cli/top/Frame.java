@@ -1,8 +1,8 @@
 package io.mandate.cli.top;
 
-import io.mandate.cli.support.Fields;
-import io.mandate.cli.support.Table;
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Table;
+import io.mandate.cli.output.Terminal;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.mandate.cli.top;
 
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.output.Terminal;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;

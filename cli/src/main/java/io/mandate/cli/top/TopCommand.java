@@ -1,12 +1,12 @@
 package io.mandate.cli.top;
 
+import io.mandate.cli.arguments.Bounds;
+import io.mandate.cli.arguments.DurationConverter;
 import io.mandate.cli.client.RequestOptions;
 import io.mandate.cli.client.StoreClient;
 import io.mandate.cli.cluster.MemberCommand;
-import io.mandate.cli.support.Bounds;
-import io.mandate.cli.support.DurationConverter;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.Terminal;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.output.Terminal;
 import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.MemberListRequest;
 import io.mandate.store.etcd.Endpoint;

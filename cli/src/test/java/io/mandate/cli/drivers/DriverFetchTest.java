@@ -3,8 +3,8 @@ package io.mandate.cli.drivers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.cli.support.Driver;
-import io.mandate.cli.support.FetchException;
+import io.mandate.cli.connect.Driver;
+import io.mandate.cli.exit.FetchException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static io.mandate.cli.election.WriteRaces.Kind.REPLACEMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.cli.support.Patience;
+import io.mandate.cli.connect.Patience;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.cli.Main;
-import io.mandate.cli.support.ExitCode;
-import io.mandate.cli.support.SettingException;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
 import io.mandate.server.AutoCompaction;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.memory.MemoryBudget;

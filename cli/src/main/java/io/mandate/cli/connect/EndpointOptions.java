@@ -1,0 +1,236 @@
+package io.mandate.cli.connect;
+
+import io.mandate.cli.arguments.Switches;
+import io.mandate.cli.environment.Variables;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.store.etcd.EtcdOptions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The option that names the endpoints of the store, the same for all commands. */
+public final class EndpointOptions {
+    private static final String VARIABLE = "MANDATE_ENDPOINTS";
+
+    /** Also names stores of other kinds. The commands of {@code mandate run} get it, and so use the same store. */
+    private static final String STORE_VARIABLE = "MANDATE_STORE";
+
+    private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+-]*):.*", Pattern.DOTALL);
+    private static final Pattern HOST_AND_PORT = Pattern.compile("[^:]+:[0-9]+\\s*([,/?].*)?", Pattern.DOTALL);
+    private static final Set<String> SCHEMES_OF_ENDPOINTS = Set.of("http", "https", "etcd", "etcds");
+    private static final List<String> FILES_FOR_TLS = List.of("cacert", "cert", "key");
+    private static final String UNVERIFIED = "insecure-skip-tls-verify";
+    private static final String LOCAL = "127.0.0.1:2379";
+
+    @Option(
+            names = {"--endpoints", "--store"},
+            paramLabel = "HOST:PORT[,HOST:PORT]",
+            description = "Members of the store, tried in turn: host:port or a URL (default: $$MANDATE_STORE, else"
+                    + " $$MANDATE_ENDPOINTS, else $$ETCDCTL_ENDPOINTS, else the local node at 127.0.0.1:2379).")
+    private @Nullable List<String> given;
+
+    @Option(
+            names = "--discovery-srv",
+            paramLabel = "DOMAIN",
+            description = "Find the members by this domain's SRV records.")
+    private @Nullable String domain;
+
+    @Option(
+            names = "--discovery-srv-name",
+            paramLabel = "NAME",
+            description = "The end of those records' names, if the domain has several stores.")
+    private @Nullable String serviceName;
+
+    @Mixin
+    private final SecurityOptions security = new SecurityOptions();
+
+    private boolean hasToldUnread;
+
+    /**
+     * How this process reaches a store, and how another one can.
+     *
+     * @param address the members, the parameters that their address had, and the settings for TLS; never a password
+     */
+    public record Access(EtcdOptions options, String address) {}
+
+    /** An address, and the option or variable that has it. */
+    private record Named(String source, String address) {}
+
+    /** The store of the command line, else that of the environment, else the local node. May ask for a password. */
+    public EtcdOptions options() {
+        return access().options();
+    }
+
+    /** As {@link #options}, with the address for a command that this process starts. */
+    public Access access() {
+        Map<String, String> environment = checked(System.getenv());
+        if (!hasToldUnread) {
+            hasToldUnread = true;
+            EtcdctlVariables.unread(environment).ifPresent(line -> System.err.println("mandate: " + line));
+        }
+        return access(environment);
+    }
+
+    /**
+     * The environment without the carriage returns of a file from Windows.
+     *
+     * @throws SettingException if a variable of the commands has a damaged name
+     */
+    static Map<String, String> checked(Map<String, String> environment) {
+        List<String> faults = Variables.misnamed(environment, "MANDATE_", EtcdctlVariables.PREFIX);
+        if (!faults.isEmpty()) {
+            throw new SettingException(String.join("\n", faults));
+        }
+        Map<String, String> values = new HashMap<>(environment);
+        values.replaceAll((name, value) -> Variables.withoutReturn(value));
+        return values;
+    }
+
+    /** Whether the command line has a user or a password, which {@link Access#address} cannot hold. */
+    public boolean isLoginGiven() {
+        return security.isLoginGiven();
+    }
+
+    /** After {@link #access}: the variables by which another process of this command logs in as this one does. */
+    public Map<String, String> login() {
+        return security.login();
+    }
+
+    Access access(Map<String, String> variables) {
+        Named named = named(variables);
+        EtcdOptions ofAddress = parse(named.source(), List.of(named.address()));
+        Map<String, String> parameters = AddressParameters.of(named.address());
+        Map<String, String> own = new HashMap<>(parameters);
+        own.putAll(security.values(variables));
+        boolean plain = isPlain(named.address())
+                && !security.requiresTls(variables)
+                && !parameters.containsKey(UNVERIFIED)
+                && FILES_FOR_TLS.stream().noneMatch(parameters::containsKey);
+        Map<String, String> environment = EtcdctlVariables.below(own, plain, variables);
+
+        boolean encrypted = security.requiresTls(environment);
+        EtcdOptions options = EtcdOptions.of(ofAddress.endpoints().stream()
+                        .map(url -> encrypted ? url.replace("http://", "https://") : url)
+                        .toList())
+                .withSecurity(security.addTo(ofAddress.security(), environment));
+        Map<String, String> values = security.values(environment);
+        FILES_FOR_TLS.stream().filter(values::containsKey).forEach(file -> parameters.put(file, values.get(file)));
+        if (security.skipsVerification(environment)) {
+            parameters.remove("cacert");
+            parameters.put(UNVERIFIED, "true");
+        } else if (values.containsKey("cacert")) {
+            parameters.remove(UNVERIFIED);
+        }
+        return new Access(options, String.join(",", options.endpoints()) + AddressParameters.query(parameters));
+    }
+
+    /** Whether each member is named with a scheme that has no TLS. */
+    private static boolean isPlain(String address) {
+        return Stream.of(address.split("\\?", 2)[0].split(","))
+                .map(member -> member.strip().toLowerCase(Locale.ROOT))
+                .allMatch(member -> member.isEmpty() || member.startsWith("http://") || member.startsWith("etcd://"));
+    }
+
+    /** Whether neither the command line nor the environment names endpoints. */
+    public boolean areDefault() {
+        Map<String, String> environment = checked(System.getenv());
+        return given == null
+                && variable(environment).isBlank()
+                && domain(environment).isEmpty()
+                && EtcdctlVariables.value("endpoints", environment).isBlank();
+    }
+
+    /**
+     * The address of a store that is neither Mandate nor etcd, such as {@code jdbc:...}: see
+     * {@link io.mandate.election.store.Stores}. Empty if endpoints are named, or nothing is.
+     */
+    public Optional<String> otherStore() {
+        return otherStore(checked(System.getenv()));
+    }
+
+    Optional<String> otherStore(Map<String, String> environment) {
+        String text = given == null ? variable(environment) : String.join(",", given);
+        Matcher scheme = SCHEME.matcher(text);
+        boolean isOther = scheme.matches()
+                && !SCHEMES_OF_ENDPOINTS.contains(scheme.group(1).toLowerCase(Locale.ROOT))
+                && (text.contains("://") || isKnown(text));
+        if (isOther && security.areGiven()) {
+            throw new SettingException("--cacert, --user and the like are for Mandate and etcd:"
+                    + " other stores take such settings in their address");
+        }
+        return isOther ? Optional.of(text) : Optional.empty();
+    }
+
+    /** A member of Mandate may be called as a store is, whose adapter is not installed. */
+    private static boolean isKnown(String address) {
+        return StoreAddress.hasAdapter(address)
+                || (Driver.of(address).isPresent()
+                        && !HOST_AND_PORT.matcher(address).matches());
+    }
+
+    private Named named(Map<String, String> environment) {
+        if (given != null && domain != null) {
+            throw new SettingException("--endpoints and --discovery-srv both name the members: give one");
+        }
+        if (given == null && !domain(environment).isEmpty()) {
+            return new Named("--discovery-srv", String.join(",", discover(environment)));
+        }
+        if (otherStore(environment).isPresent()) {
+            // Without the address, which may contain a password.
+            throw new SettingException((given == null ? STORE_VARIABLE : "--store")
+                    + " names a store that does not speak the etcd v3 API, which this command needs: give --endpoints");
+        }
+        if (given != null) {
+            return new Named("--endpoints", String.join(",", given));
+        }
+        return Stream.of(STORE_VARIABLE, VARIABLE, EtcdctlVariables.variable("endpoints"))
+                .map(name -> new Named(name, environment.getOrDefault(name, "")))
+                .filter(named -> !named.address().isBlank())
+                .findFirst()
+                .orElse(new Named(VARIABLE, LOCAL));
+    }
+
+    /** Empty if the members are not to be found by DNS. */
+    private String domain(Map<String, String> environment) {
+        String own = SecurityOptions.value(domain, "discovery-srv", environment);
+        return own.isEmpty() && variable(environment).isBlank()
+                ? EtcdctlVariables.value("discovery-srv", environment)
+                : own;
+    }
+
+    private List<String> discover(Map<String, String> environment) {
+        String own = SecurityOptions.value(serviceName, "discovery-srv-name", environment);
+        String name = own.isEmpty() ? EtcdctlVariables.value("discovery-srv-name", environment) : own;
+        String insecure = EtcdctlVariables.variable("insecure-discovery");
+        String allowed = environment.getOrDefault(insecure, "");
+        boolean mayBePlain = allowed.isEmpty() || Switches.isOn(insecure, allowed);
+        List<String> urls = SrvDiscovery.urls(domain(environment), name, SrvDiscovery::lookUp);
+        if (!mayBePlain && isPlain(String.join(",", urls))) {
+            throw new SettingException(insecure + " is false, but DNS names only members without TLS: " + urls);
+        }
+        return urls;
+    }
+
+    private static String variable(Map<String, String> environment) {
+        String store = environment.getOrDefault(STORE_VARIABLE, "");
+        return store.isBlank() ? environment.getOrDefault(VARIABLE, "") : store;
+    }
+
+    /** Reads the address that an option or a variable has. */
+    public static EtcdOptions parse(String source, List<String> texts) {
+        try {
+            return EtcdOptions.ofAddress(String.join(",", texts));
+        } catch (IllegalArgumentException refused) {
+            throw new SettingException(source + ": " + refused.getMessage());
+        }
+    }
+}

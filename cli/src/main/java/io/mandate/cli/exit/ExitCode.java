@@ -1,0 +1,23 @@
+package io.mandate.cli.exit;
+
+/** The exit codes of {@code mandate}, the same for every command. */
+public final class ExitCode {
+    public static final int OK = 0;
+
+    /** The store answered no: a comparison did not hold, or a key or lease does not exist. */
+    public static final int NO = 1;
+
+    /** The command line or a setting is wrong. */
+    public static final int USAGE = 2;
+
+    /** The store could not be reached, refused the request, or failed. */
+    public static final int FAILED = 3;
+
+    /** {@code mandate run --once}: the election was lost while the command ran, so the command was stopped. */
+    public static final int LOST = 4;
+
+    /** The cluster has removed the node, which must not be started again on the same data. */
+    public static final int REMOVED = 5;
+
+    private ExitCode() {}
+}

@@ -1,0 +1,117 @@
+package io.mandate.cli.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ConfiguratorRank;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import com.google.gson.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The configuration of logging, unless the system property {@code logback.configurationFile} names another one. It is
+ * code because reading XML would take a tenth of a node's start.
+ */
+@ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
+public final class Logging extends ContextAwareBase implements Configurator {
+    private static volatile boolean json;
+
+    /** Turns logging off, for commands that report everything themselves. */
+    public static void silence() {
+        LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
+        logging.getLoggerList().forEach(logger -> logger.setLevel(Level.OFF));
+        logging.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.OFF);
+    }
+
+    /** Makes each line an object of JSON, with the field names of etcd's log. */
+    public static void asJson() {
+        json = true;
+    }
+
+    /**
+     * A line that is printed at every level, and not by a logger: in JSON if the log is, otherwise the message after
+     * the prefix.
+     */
+    public static String line(String level, String prefix, String message) {
+        return json ? fields(level, Instant.now(), "mandate", message).toString() : prefix + message;
+    }
+
+    private static JsonObject fields(String level, Instant time, String logger, String message) {
+        JsonObject line = new JsonObject();
+        line.addProperty("level", level);
+        line.addProperty("ts", time.toString());
+        line.addProperty("logger", logger);
+        line.addProperty("msg", message);
+        return line;
+    }
+
+    private static String jsonOf(ILoggingEvent event) {
+        String level = event.getLevel().toString().toLowerCase(Locale.ROOT);
+        JsonObject line = fields(level, event.getInstant(), event.getLoggerName(), event.getFormattedMessage());
+        if (event.getThrowableProxy() != null) {
+            line.addProperty("stacktrace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        }
+        return line + "\n";
+    }
+
+    @Override
+    public ExecutionStatus configure(LoggerContext logging) {
+        if (System.getProperty("logback.configurationFile") != null) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setContext(logging);
+        encoder.setLayout(new LateLayout(logging));
+        encoder.setCharset(StandardCharsets.UTF_8);
+        encoder.start();
+        // Standard output belongs to commands; nodes log to standard error.
+        ConsoleAppender<ILoggingEvent> standardError = new ConsoleAppender<>();
+        standardError.setContext(logging);
+        standardError.setName("STDERR");
+        standardError.setTarget("System.err");
+        standardError.setEncoder(encoder);
+        standardError.start();
+        ch.qos.logback.classic.Logger root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.addAppender(standardError);
+        // The wire libraries log errors only.
+        root.setLevel(Level.ERROR);
+        logging.getLogger("io.mandate").setLevel(Level.INFO);
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Compiles its pattern for the first line: most commands log none. Thread-safe. */
+    private static final class LateLayout extends LayoutBase<ILoggingEvent> {
+        private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n";
+
+        private @Nullable PatternLayout compiled;
+
+        LateLayout(LoggerContext logging) {
+            setContext(logging);
+        }
+
+        @Override
+        public synchronized String doLayout(ILoggingEvent event) {
+            if (json) {
+                return jsonOf(event);
+            }
+            if (compiled == null) {
+                compiled = new PatternLayout();
+                compiled.setContext(getContext());
+                compiled.setPattern(PATTERN);
+                compiled.start();
+            }
+            return compiled.doLayout(event);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.mandate.cli.output;
+
+import java.io.Console;
+import java.util.Optional;
+
+/**
+ * Whether a person reads a stream. The launcher finds that out: {@code System.console()} knows nothing of standard
+ * error, and newer JVMs have one in a pipe too.
+ */
+public enum Terminal {
+    OUTPUT("mandate.terminal.output"),
+    ERROR("mandate.terminal.error");
+
+    /** Returns to the start of the line, and empties it. */
+    public static final String CLEAR_LINE = "\r\u001b[K";
+
+    /** Returns to the top, and empties the screen. */
+    public static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
+
+    /** With the codes of ECMA-48. */
+    public enum Style {
+        PLAIN(0),
+        BOLD(1),
+        RED(31),
+        GREEN(32);
+
+        private final int code;
+
+        Style(int code) {
+            this.code = code;
+        }
+    }
+
+    private final String property;
+
+    Terminal(String property) {
+        this.property = property;
+    }
+
+    /** Whether the stream is a terminal on which the cursor can be moved. */
+    public boolean isPresent() {
+        String kind = System.getenv().getOrDefault("TERM", "");
+        return Boolean.getBoolean(property) && !kind.isEmpty() && !kind.equals("dumb");
+    }
+
+    /** Only on a terminal, and not if {@code NO_COLOR} has a value. */
+    public boolean hasColour() {
+        return isPresent() && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
+    }
+
+    /** The text in a style, if the stream has colour. */
+    public String paint(Style style, String text) {
+        return hasColour() ? "\u001b[" + style.code + "m" + text + "\u001b[0m" : text;
+    }
+
+    /** Asks without an echo; empty if nobody can be asked. */
+    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on JDK 17
+    public static Optional<String> askPassword(String question) {
+        Console console = System.console();
+        return Optional.ofNullable(console == null ? null : console.readPassword("%s: ", question))
+                .map(String::new);
+    }
+}
