@@ -12,7 +12,7 @@ import io.mandate.server.etcd.EtcdApi;
 import io.mandate.server.etcd.InProcessServer;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.files.DamagedFileException;
-import io.mandate.server.http.ClientPort;
+import io.mandate.server.http.port.ClientPort;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.memory.Allowance;

@@ -1,6 +1,6 @@
 package io.mandate.server;
 
-import io.mandate.server.http.ClientPort;
+import io.mandate.server.http.port.ClientPort;
 import io.mandate.server.meter.Labels;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.tls.PortTls;

@@ -47,7 +47,7 @@ class ArchitectureTest {
             .layer("metrics")
             .definedBy("io.mandate.server.metrics")
             .layer("http")
-            .definedBy("io.mandate.server.http")
+            .definedBy("io.mandate.server.http..")
             .layer("etcd")
             .definedBy("io.mandate.server.etcd..")
             .layer("watch")
@@ -86,6 +86,26 @@ class ArchitectureTest {
             .mayOnlyBeAccessedByLayers("node", "metrics", "http", "etcd", "watch", "lease", "comparison", "migration")
             .whereLayer("transport")
             .mayOnlyBeAccessedByLayers("raft", "node", "metrics");
+
+    @ArchTest
+    static final ArchRule arrowsOfTheClientPortPointDown = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .layer("port")
+            .definedBy("io.mandate.server.http.port")
+            .layer("gateway")
+            .definedBy("io.mandate.server.http.gateway")
+            .layer("pages")
+            .definedBy("io.mandate.server.http.pages")
+            .layer("call")
+            .definedBy("io.mandate.server.http.call")
+            .whereLayer("port")
+            .mayOnlyAccessLayers("gateway", "pages", "call")
+            .whereLayer("gateway")
+            .mayOnlyAccessLayers("pages", "call")
+            .whereLayer("pages")
+            .mayNotAccessAnyLayer()
+            .whereLayer("call")
+            .mayNotAccessAnyLayer();
 
     @ArchTest
     static final ArchRule arrowsOfTheEtcdApiPointDown = layeredArchitecture()

@@ -56,7 +56,7 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.auth.Tokens;
-import io.mandate.server.http.GatewayPaths;
+import io.mandate.server.http.gateway.GatewayPaths;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.watch.WatchLimits;
 import java.io.InputStream;

@@ -25,12 +25,12 @@ final class GatewayForms {
     /** So small that an input can exceed it. */
     private static final int MESSAGE_BYTES_MAX = 2 << 10;
 
-    private static final Hidden PARSE = Hidden.method("server.http.GatewayJson", "parse", 3);
+    private static final Hidden PARSE = Hidden.method("server.http.gateway.GatewayJson", "parse", 3);
 
     private GatewayForms() {}
 
     static List<Form> all() throws Exception {
-        Object parser = Hidden.constructor("server.http.RequestParser", 3)
+        Object parser = Hidden.constructor("server.http.call.RequestParser", 3)
                 .call(ServerMethodDefinition.create(KVGrpc.getTxnMethod(), (call, headers) -> null), 256, null);
         return List.of(
                 json(TxnRequest.getDefaultInstance(), JsonFormat.printer().print(transaction())),

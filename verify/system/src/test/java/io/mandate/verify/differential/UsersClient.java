@@ -19,7 +19,7 @@ import io.grpc.stub.MetadataUtils;
 import io.mandate.etcdapi.AuthenticateRequest;
 import io.mandate.etcdapi.AuthenticateResponse;
 import io.mandate.etcdapi.WatchResponse;
-import io.mandate.server.http.GatewayPaths;
+import io.mandate.server.http.gateway.GatewayPaths;
 import io.mandate.verify.differential.server.Normalizer;
 import io.mandate.verify.differential.source.RequestsOfUsers;
 import io.mandate.verify.differential.source.RequestsOfUsers.Call;

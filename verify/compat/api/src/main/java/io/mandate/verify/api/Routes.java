@@ -15,7 +15,7 @@ import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.election.ElectionGrpc;
 import io.mandate.etcdapi.election.LeaderRequest;
 import io.mandate.etcdapi.lock.LockRequest;
-import io.mandate.server.http.GatewayPaths;
+import io.mandate.server.http.gateway.GatewayPaths;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

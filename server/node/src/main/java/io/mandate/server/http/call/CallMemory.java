@@ -1,0 +1,181 @@
+package io.mandate.server.http.call;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.mandate.server.memory.Allowance;
+import io.mandate.server.meter.Refusals;
+import io.netty.channel.Channel;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one call holds of the {@link PortMemory}: its own objects, its request, and what its client has not read. Runs
+ * on the connection's loop, except for {@link #answered} and what concerns answers.
+ */
+public final class CallMemory {
+
+    /** The objects of a call, with a small request and a small answer. */
+    static final int CALL_BYTES = 3 << 10;
+
+    /** Most requests are no larger. They never wait, and are not counted by themselves. */
+    public static final int SMALL_REQUEST_BYTES = 256;
+
+    static final int SMALL_ANSWER_BYTES = 1 << 10;
+
+    /** These wait for other clients. They must not use up the memory of the calls that would end their wait. */
+    private static final Set<String> WAITING_METHODS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
+
+    /** The methods with large answers that change nothing. */
+    private static final Set<String> READING_METHODS =
+            Set.of("etcdserverpb.KV/Range", "etcdserverpb.Lease/LeaseTimeToLive", "etcdserverpb.Lease/LeaseLeases");
+
+    /** Its answers are tiny, and a lease would end if they waited for the clients of other streams. */
+    private static final String RENEWALS = "etcdserverpb.Lease/LeaseKeepAlive";
+
+    private final PortMemory port;
+    private final MethodDescriptor<?, ?> method;
+    private final Channel connection;
+    private final Runnable resume;
+    private final Allowance own;
+    private long ownBytes;
+    private volatile RequestQueue.@Nullable Ticket ticket;
+    private UnsentAnswers.@Nullable Account account;
+    private volatile boolean ended;
+
+    /** @param resume is run on the connection's loop when a stream that had no room may send again */
+    public CallMemory(PortMemory port, MethodDescriptor<?, ?> method, Channel connection, Runnable resume) {
+        this.port = port;
+        this.method = method;
+        this.connection = connection;
+        this.resume = resume;
+        this.own = isLongLived(method) ? port.streams() : port.calls();
+    }
+
+    private static boolean isLongLived(MethodDescriptor<?, ?> method) {
+        return method.getType() != MethodDescriptor.MethodType.UNARY
+                || WAITING_METHODS.contains(method.getFullMethodName());
+    }
+
+    /** Counts the call until its {@link #end}. Returns the refusal if there is no room for it. */
+    @Nullable
+    public Status begin() {
+        return reserve(CALL_BYTES);
+    }
+
+    private @Nullable Status reserve(long bytes) {
+        if (!own.tryReserve(bytes)) {
+            return refusal(own.refusal());
+        }
+        ownBytes += bytes;
+        return null;
+    }
+
+    private Status refusal(String reason) {
+        port.refusals().add(Refusals.Kind.NO_MEMORY, connection.remoteAddress(), reason);
+        return Status.RESOURCE_EXHAUSTED.withDescription("mandate: " + reason);
+    }
+
+    /**
+     * Decides when a request that is not small may be parsed. {@code decided} gets OK or the refusal, at once or later
+     * on the loop; it is not called after the call's end.
+     */
+    public void admit(long wireBytes, long heapBytes, Consumer<Status> decided) {
+        if (own == port.streams()) {
+            Status refusal = reserve(heapBytes);
+            decided.accept(refusal == null ? Status.OK : refusal);
+            return;
+        }
+        RequestQueue.Ticket entered = new RequestQueue.Ticket(
+                wireBytes,
+                heapBytes,
+                () -> CallConnection.onLoop(connection, () -> {
+                    if (!ended) {
+                        decided.accept(Status.OK);
+                    }
+                }));
+        ticket = entered;
+        switch (port.requests().enter(entered)) {
+            case NOW -> decided.accept(Status.OK);
+            case REFUSED -> decided.accept(refusal(port.requests().refusal()));
+            case LATER -> {}
+        }
+    }
+
+    /** The request that was admitted takes so much more of the heap. */
+    public void grow(long heapBytes) {
+        RequestQueue.Ticket entered = ticket;
+        if (entered != null) {
+            port.requests().grow(entered, heapBytes);
+        } else {
+            own.add(heapBytes);
+            ownBytes += heapBytes;
+        }
+    }
+
+    /** The service is done with the request, however long its client takes to read the answer. */
+    public void answered() {
+        RequestQueue.Ticket entered = ticket;
+        if (entered != null) {
+            ticket = null;
+            port.requests().leave(entered);
+        }
+    }
+
+    /** Most calls need none. */
+    private synchronized UnsentAnswers.Account account() {
+        if (account == null) {
+            account = port.unsent().new Account(connection, resume);
+            if (ended) {
+                account.end();
+            }
+        }
+        return account;
+    }
+
+    /** Counts the only answer of a call. Returns the refusal if it must not be sent. */
+    @Nullable
+    public Status holdAnswer(long bytes) {
+        if (bytes <= SMALL_ANSWER_BYTES || account().tryAdd(bytes)) {
+            return null;
+        }
+        Status refusal = refusal(port.unsent().refusal());
+        // Clients take RESOURCE_EXHAUSTED for a write that was not applied.
+        return READING_METHODS.contains(method.getFullMethodName())
+                ? refusal
+                : Status.UNAVAILABLE.withDescription(
+                        refusal.getDescription() + ". The request was carried out, and only its answer is dropped");
+    }
+
+    /** Counts a message of a stream until all are {@link #sent}. */
+    public void holdMessage(long bytes) {
+        account().add(bytes);
+    }
+
+    public void sent() {
+        account().sent(Long.MAX_VALUE);
+    }
+
+    /** One message that was counted has been sent. */
+    public void sent(long bytes) {
+        account().sent(bytes);
+    }
+
+    /** Whether there is room for the next message of a stream. */
+    public boolean mayStream() {
+        return method.getFullMethodName().equals(RENEWALS) || account().mayStream();
+    }
+
+    /** Releases everything. Idempotent. */
+    public void end() {
+        synchronized (this) {
+            ended = true;
+            if (account != null) {
+                account.end();
+            }
+        }
+        answered();
+        own.release(ownBytes);
+        ownBytes = 0;
+    }
+}

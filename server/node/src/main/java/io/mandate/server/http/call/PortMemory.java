@@ -1,0 +1,27 @@
+package io.mandate.server.http.call;
+
+import io.mandate.server.memory.Allowance;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
+import io.mandate.server.meter.Refusals;
+import java.util.function.BooleanSupplier;
+
+/** The shares of the memory budget that the calls of a port count, in both protocols. Thread-safe. */
+public record PortMemory(
+        MemoryBudget budget,
+        Allowance calls,
+        Allowance streams,
+        RequestQueue requests,
+        UnsentAnswers unsent,
+        Refusals refusals) {
+
+    public static PortMemory of(MemoryBudget budget, Refusals refusals, BooleanSupplier answersWait) {
+        return new PortMemory(
+                budget,
+                budget.allowance(Share.CALLS),
+                budget.allowance(Share.STREAMS),
+                new RequestQueue(budget),
+                new UnsentAnswers(budget.allowance(Share.UNSENT), refusals, answersWait, System::nanoTime),
+                refusals);
+    }
+}

@@ -1,0 +1,317 @@
+package io.mandate.server.http.call;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import io.grpc.Context;
+import io.grpc.Detachable;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.mandate.server.meter.Refusals;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the requests of one method, which come before anybody is known. An empty field has two bytes on the wire and
+ * takes fifty times as many in memory, so fields are counted first. And a request is served when it has come, as in
+ * etcd: gRPC would keep it until its client ends the stream. Thread-safe.
+ */
+public final class RequestParser implements MethodDescriptor.Marshaller<Object>, ServerCallHandler<Object, Object> {
+    /** 131,072 fields by default: a transaction of some 10,000 compare-and-swaps. */
+    public static final int MESSAGE_BYTES_PER_FIELD = 16;
+
+    /** Protobuf's own limit. */
+    private static final int DEPTH_MAX = 100;
+
+    /** A request is on the heap as a message, as a command, and in its log entry. */
+    private static final int REQUEST_COPIES = 3;
+
+    /** The objects of a field, in the message and in the command. */
+    private static final int FIELD_BYTES = 100;
+
+    /** gRPC's default: a stream is ready while it has less unsent. */
+    private static final int THRESHOLD_BYTES = 32 << 10;
+
+    private static final int SMALL_THRESHOLD_BYTES = 2 << 10;
+
+    private static final Status MALFORMED = Status.INTERNAL.withDescription("grpc: error unmarshalling request");
+    private static final ServerCall.Listener<Object> NOBODY = new ServerCall.Listener<>() {};
+
+    /** A request in the buffers in which it has arrived. */
+    private record Unparsed(InputStream buffers, int bytes) {
+        void discard() {
+            try {
+                buffers.close();
+            } catch (IOException impossible) {
+                throw new AssertionError("buffers in memory cannot fail", impossible);
+            }
+        }
+    }
+
+    private final ServerMethodDefinition<Object, Object> method;
+    private final int fieldsMax;
+    private final PortMemory port;
+
+    @SuppressWarnings("unchecked") // the handler gets only what its own marshaller has made
+    private RequestParser(ServerMethodDefinition<?, ?> method, int messageBytesMax, PortMemory port) {
+        this.method = (ServerMethodDefinition<Object, Object>) method;
+        this.fieldsMax = messageBytesMax / MESSAGE_BYTES_PER_FIELD;
+        this.port = port;
+    }
+
+    public static ServerServiceDefinition before(
+            ServerServiceDefinition service, int messageBytesMax, PortMemory port) {
+        ServerServiceDefinition.Builder builder =
+                ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
+        for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+            RequestParser parser = new RequestParser(method, messageBytesMax, port);
+            builder.addMethod(
+                    parser.method.getMethodDescriptor().toBuilder()
+                            .setRequestMarshaller(parser)
+                            .build(),
+                    parser);
+        }
+        return builder.build();
+    }
+
+    public static Status tooManyFields(int fieldsMax) {
+        return Status.INVALID_ARGUMENT.withDescription(
+                "mandate: the request has more than " + fieldsMax + " fields: divide it, or raise --max-request-bytes");
+    }
+
+    /**
+     * The request; or the status of its refusal, because gRPC would log an exception with its stack trace each time; or
+     * the buffers of a request that must be admitted first.
+     */
+    @Override
+    public Object parse(InputStream stream) {
+        MethodDescriptor<Object, Object> descriptor = method.getMethodDescriptor();
+        try {
+            int bytes = stream.available();
+            if (bytes <= CallMemory.SMALL_REQUEST_BYTES && bytes <= 2 * fieldsMax) {
+                return descriptor.parseRequest(stream);
+            }
+            return descriptor.getType().clientSendsOneMessage() && stream instanceof Detachable buffers
+                    ? new Unparsed(buffers.detach(), bytes)
+                    : parseCounting(stream, bytes, fields -> {});
+        } catch (IOException | StatusRuntimeException malformed) {
+            return MALFORMED;
+        }
+    }
+
+    private Object parseCounting(InputStream stream, int length, IntConsumer counted) throws IOException {
+        byte[] bytes = new byte[length];
+        stream.readNBytes(bytes, 0, length);
+        int fields = fields(CodedInputStream.newInstance(bytes), prototype().getDescriptorForType(), 0);
+        counted.accept(fields);
+        return fields > fieldsMax
+                ? tooManyFields(fieldsMax)
+                : prototype().getParserForType().parseFrom(bytes);
+    }
+
+    private Message prototype() {
+        return (Message) Objects.requireNonNull(((MethodDescriptor.PrototypeMarshaller<?>)
+                        method.getMethodDescriptor().getRequestMarshaller())
+                .getMessagePrototype());
+    }
+
+    private int fields(CodedInputStream in, Descriptor type, int depth) throws IOException {
+        int fields = 0;
+        for (int tag = in.readTag(); tag != 0 && fields <= fieldsMax; tag = in.readTag()) {
+            fields++;
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            int wireType = WireFormat.getTagWireType(tag);
+            if (depth > DEPTH_MAX || wireType == WireFormat.WIRETYPE_START_GROUP) {
+                throw new IOException("nested too deeply, or in a group");
+            }
+            if (field != null
+                    && field.getType() == FieldDescriptor.Type.MESSAGE
+                    && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                fields += fields(in, field.getMessageType(), depth + 1);
+                in.skipRawBytes(in.getBytesUntilLimit());
+                in.popLimit(outer);
+            } else {
+                in.skipField(tag);
+            }
+        }
+        return fields;
+    }
+
+    @Override
+    public InputStream stream(Object request) {
+        return method.getMethodDescriptor().streamRequest(request);
+    }
+
+    @Override
+    public ServerCall.Listener<Object> startCall(ServerCall<Object, Object> call, Metadata metadata) {
+        Requests requests = new Requests(call);
+        requests.start(metadata);
+        return requests;
+    }
+
+    /** Passes the requests of one call to its service. Runs on the connection's loop. */
+    private final class Requests extends ServerCall.Listener<Object> {
+        private final Context context = Context.current();
+        private final CallMemory memory;
+        private final CountedCall call;
+        private ServerCall.Listener<Object> service = NOBODY;
+        private @Nullable Unparsed waiting;
+        private boolean complete;
+
+        Requests(ServerCall<Object, Object> transport) {
+            this.memory = new CallMemory(
+                    port,
+                    transport.getMethodDescriptor(),
+                    Objects.requireNonNull(transport.getAttributes().get(CallConnection.ATTRIBUTE)),
+                    () -> context.run(this::onReady));
+            this.call = new CountedCall(transport, memory);
+        }
+
+        void start(Metadata metadata) {
+            Status refusal = memory.begin();
+            if (refusal != null) {
+                call.close(refusal, new Metadata());
+                return;
+            }
+            if (!call.getMethodDescriptor().getType().serverSendsOneMessage() && hasManyStreams()) {
+                call.setOnReadyThreshold(SMALL_THRESHOLD_BYTES);
+            }
+            try {
+                service = method.getServerCallHandler().startCall(call, metadata);
+            } catch (RuntimeException | Error failed) {
+                memory.end();
+                throw failed;
+            }
+        }
+
+        @Override
+        public void onMessage(Object request) {
+            if (!(request instanceof Unparsed unparsed)) {
+                deliver(request);
+            } else if (complete || waiting != null) {
+                unparsed.discard();
+            } else {
+                waiting = unparsed;
+                memory.admit(unparsed.bytes, (long) REQUEST_COPIES * unparsed.bytes, this::admitted);
+            }
+        }
+
+        private void admitted(Status decision) {
+            Unparsed unparsed = Objects.requireNonNull(waiting);
+            Object request = decision.isOk() ? parsed(unparsed) : decision;
+            discardWaiting();
+            try {
+                context.run(() -> deliver(request));
+            } catch (RuntimeException failed) {
+                // After a wait, gRPC is not there to catch it.
+                closeUnlessClosed(call, Status.fromThrowable(failed));
+                throw failed;
+            }
+        }
+
+        private Object parsed(Unparsed unparsed) {
+            try {
+                return parseCounting(
+                        unparsed.buffers, unparsed.bytes, fields -> memory.grow((long) FIELD_BYTES * fields));
+            } catch (IOException malformed) {
+                return MALFORMED;
+            }
+        }
+
+        private void deliver(Object request) {
+            if (complete || waiting != null) {
+                return;
+            }
+            if (request instanceof Status refusal) {
+                refuse(refusal);
+                return;
+            }
+            service.onMessage(request);
+            if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+                onHalfClose();
+            }
+        }
+
+        private void refuse(Status refusal) {
+            complete = true;
+            if (refusal.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+                port.refusals()
+                        .add(
+                                Refusals.Kind.MALFORMED,
+                                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                                refusal.getDescription());
+            }
+            service.onCancel(); // the service sends nothing more
+            closeUnlessClosed(call, refusal);
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!complete && waiting == null) {
+                complete = true;
+                service.onHalfClose();
+            }
+        }
+
+        @Override
+        public void onReady() {
+            if (!call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+                call.releaseIfSent();
+            }
+            service.onReady();
+        }
+
+        @Override
+        public void onCancel() {
+            end().onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            end().onComplete();
+        }
+
+        /** Returns the service's listener, which gets nothing after its last call. */
+        private ServerCall.Listener<Object> end() {
+            memory.end();
+            discardWaiting();
+            ServerCall.Listener<Object> last = service;
+            service = NOBODY;
+            return last;
+        }
+
+        private void discardWaiting() {
+            if (waiting != null) {
+                waiting.discard();
+                waiting = null;
+            }
+        }
+    }
+
+    /** Whether the streams could fill half of the share of unsent answers with what is not counted. */
+    private boolean hasManyStreams() {
+        long streams = port.streams().usedBytes() / CallMemory.CALL_BYTES;
+        return streams * THRESHOLD_BYTES > port.unsent().bytesMax() / 2;
+    }
+
+    private static void closeUnlessClosed(ServerCall<?, ?> call, Status status) {
+        try {
+            call.close(status, new Metadata());
+        } catch (IllegalStateException closed) {
+            // a stream has failed for another reason at the same moment
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.mandate.server.http.gateway;
+
+import com.google.gson.stream.JsonToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The values of fields that are no messages, by protobuf's mapping to JSON. Thread-safe. */
+final class JsonScalars {
+    /** BigDecimal would compute all digits of a longer number before it could be refused, for minutes. */
+    private static final Pattern NUMBER = Pattern.compile("[-+]?\\d{0,39}(\\.\\d{0,39})?([eE][-+]?\\d{1,2})?");
+
+    private record Bounds(BigInteger min, BigInteger max) {
+        static Bounds signed(int bits) {
+            BigInteger half = BigInteger.ONE.shiftLeft(bits - 1);
+            return new Bounds(half.negate(), half.subtract(BigInteger.ONE));
+        }
+
+        static Bounds unsigned(int bits) {
+            return new Bounds(BigInteger.ZERO, BigInteger.ONE.shiftLeft(bits).subtract(BigInteger.ONE));
+        }
+
+        static Bounds of(FieldDescriptor field) {
+            return switch (field.getType()) {
+                case INT32, SINT32, SFIXED32, ENUM -> signed(Integer.SIZE);
+                case INT64, SINT64, SFIXED64 -> signed(Long.SIZE);
+                case UINT32, FIXED32 -> unsigned(Integer.SIZE);
+                case UINT64, FIXED64 -> unsigned(Long.SIZE);
+                default -> throw new AssertionError("no request has a field like " + field.getFullName());
+            };
+        }
+    }
+
+    private JsonScalars() {}
+
+    /** Whether a value of this kind is worth parsing. Anything may be in quotes. */
+    static boolean mayBe(FieldDescriptor field, JsonToken kind) {
+        return kind == JsonToken.STRING
+                || switch (field.getJavaType()) {
+                    case BYTE_STRING, STRING -> false;
+                    case BOOLEAN -> kind == JsonToken.BOOLEAN;
+                    default -> kind == JsonToken.NUMBER;
+                };
+    }
+
+    /** What a field takes, to follow "must be". */
+    static String expected(FieldDescriptor field) {
+        return switch (field.getJavaType()) {
+            case BYTE_STRING -> "a string in base64";
+            case STRING -> "a string of Unicode characters";
+            case BOOLEAN -> "true or false";
+            case ENUM ->
+                field.getEnumType().getValues().stream()
+                        .map(EnumValueDescriptor::getName)
+                        .collect(Collectors.joining(", ", "one of ", ""));
+            default -> {
+                Bounds bounds = Bounds.of(field);
+                yield "a whole number from " + bounds.min + " to " + bounds.max;
+            }
+        };
+    }
+
+    /** The value as a message's builder takes it; empty if the text is not what is {@link #expected}. */
+    static Optional<?> parse(FieldDescriptor field, String text) {
+        return switch (field.getJavaType()) {
+            case BYTE_STRING -> base64(text);
+            // An escape can name half of a surrogate pair, which would be stored as a question mark.
+            case STRING -> Optional.of(text).filter(StandardCharsets.UTF_8.newEncoder()::canEncode);
+            case BOOLEAN ->
+                text.equals("true") || text.equals("false") ? Optional.of(Boolean.valueOf(text)) : Optional.empty();
+            case ENUM -> constant(field, text);
+            case INT -> number(field, text).map(BigInteger::intValue);
+            default -> number(field, text).map(BigInteger::longValue);
+        };
+    }
+
+    /** In either alphabet, with or without padding, and in lines as the command {@code base64} prints it. */
+    private static Optional<ByteString> base64(String text) {
+        String digits =
+                text.replace("\n", "").replace("\r", "").replace('-', '+').replace('_', '/');
+        int end = digits.length();
+        while (end > 0 && digits.charAt(end - 1) == '=') {
+            end--;
+        }
+        try {
+            return Optional.of(ByteString.copyFrom(Base64.getDecoder().decode(digits.substring(0, end))));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    /** An unknown number is left to the service, as in gRPC. An unknown name is not: it would become the default. */
+    private static Optional<EnumValueDescriptor> constant(FieldDescriptor field, String text) {
+        EnumDescriptor type = field.getEnumType();
+        return Optional.ofNullable(type.findValueByName(text))
+                .or(() -> number(field, text).map(known -> type.findValueByNumberCreatingIfUnknown(known.intValue())));
+    }
+
+    private static Optional<BigInteger> number(FieldDescriptor field, String text) {
+        if (!NUMBER.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        Bounds bounds = Bounds.of(field);
+        try {
+            return Optional.of(new BigDecimal(text).toBigIntegerExact())
+                    .filter(number -> number.compareTo(bounds.min) >= 0 && number.compareTo(bounds.max) <= 0);
+        } catch (NumberFormatException | ArithmeticException notWhole) {
+            return Optional.empty();
+        }
+    }
+}
