@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientPort implements AutoCloseable {
     private static final int EVENT_LOOPS = Math.max(2, Runtime.getRuntime().availableProcessors());
-    private static final int PING_INTERVAL_SECONDS_MIN = 5;
     private static final int SERVER_PING_SECONDS = 7_200;
     private static final int PING_TIMEOUT_SECONDS = 20;
     private static final int STOP_SECONDS_MAX = 1;
@@ -130,7 +129,7 @@ public final class ClientPort implements AutoCloseable {
                 addresses, content, PortLimits.DEFAULT.forMessages(content.messageBytesMax()), loops, loops, List.of());
     }
 
-    private static ClientPort start(
+    static ClientPort start(
             List<Address> addresses,
             Content content,
             PortLimits wanted,
@@ -211,7 +210,7 @@ public final class ClientPort implements AutoCloseable {
                 .maxConcurrentCallsPerConnection(limits.streamsPerConnectionMax())
                 .maxInboundMetadataSize(limits.headerBytesMax())
                 .maxInboundMessageSize(content.messageBytesMax())
-                .permitKeepAliveTime(PING_INTERVAL_SECONDS_MIN, TimeUnit.SECONDS)
+                .permitKeepAliveTime(limits.pingIntervalMin().toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(SERVER_PING_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);

@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param bodyBytesMax the body of one HTTP/1.1 request
  * @param handshakeTimeout how long a new connection may take to send enough bytes to detect its protocol
  * @param idleTimeout how long an HTTP/1.1 connection may take to send its next request, whole, before it is closed
+ * @param pingIntervalMin how often an HTTP/2 client may ping, with or without calls, and keep its connection
  */
 record PortLimits(
         int connectionsMax,
@@ -21,7 +22,8 @@ record PortLimits(
         int headerBytesMax,
         int bodyBytesMax,
         Duration handshakeTimeout,
-        Duration idleTimeout) {
+        Duration idleTimeout,
+        Duration pingIntervalMin) {
 
     /**
      * 10,000 connections ; 10,000 streams on each, since a process may have as many campaigns, locks or watches on its
@@ -47,6 +49,24 @@ record PortLimits(
         }
     }
 
+    /** With etcd's limit of one ping in 5 seconds. */
+    PortLimits(
+            int connectionsMax,
+            int streamsPerConnectionMax,
+            int headerBytesMax,
+            int bodyBytesMax,
+            Duration handshakeTimeout,
+            Duration idleTimeout) {
+        this(
+                connectionsMax,
+                streamsPerConnectionMax,
+                headerBytesMax,
+                bodyBytesMax,
+                handshakeTimeout,
+                idleTimeout,
+                Duration.ofSeconds(5));
+    }
+
     /** With bodies that hold a message of this size in JSON, whose base64 takes a third more. */
     PortLimits forMessages(int messageBytesMax) {
         return new PortLimits(
@@ -55,7 +75,8 @@ record PortLimits(
                 headerBytesMax,
                 messageBytesMax + messageBytesMax / 2,
                 handshakeTimeout,
-                idleTimeout);
+                idleTimeout,
+                pingIntervalMin);
     }
 
     /** With no more connections than the budget holds. */
@@ -66,7 +87,8 @@ record PortLimits(
                 headerBytesMax,
                 bodyBytesMax,
                 handshakeTimeout,
-                idleTimeout);
+                idleTimeout,
+                pingIntervalMin);
     }
 
     /** Of all connections together: 64 of the largest requests, if the budget holds them. */

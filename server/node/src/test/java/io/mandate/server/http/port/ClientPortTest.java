@@ -14,13 +14,13 @@ import io.mandate.server.meter.TextMetrics;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ClientPortTest {
@@ -214,14 +214,29 @@ class ClientPortTest {
      * third one.
      */
     @Test
-    @Tag("long")
     void pingsEveryFiveSecondsWithoutACallAreAnswered() throws Exception {
-        RawConnection connection = port.connect().send(RawConnection.PREFACE).send(RawConnection.SETTINGS);
-        for (int pings = 0; pings < 5; pings++) {
-            TimeUnit.MILLISECONDS.sleep(5_100); // the pause is what is tested
-            connection.send(PING);
-            while (!isPingAck(nextFrame(connection))) {
-                // settings and window updates come in between
+        assertThat(PortLimits.DEFAULT.forMessages(1).pingIntervalMin()).hasSeconds(5);
+
+        // The clock of grpc-java cannot be replaced, so the interval is one that every ping keeps.
+        pingWithoutACall(Duration.ofNanos(1));
+    }
+
+    @Test
+    void pingsWithinTheIntervalEndTheConnection() {
+        assertThatThrownBy(() -> pingWithoutACall(Duration.ofHours(1))).hasMessageContaining("GOAWAY");
+    }
+
+    private static void pingWithoutACall(Duration intervalMin) throws IOException {
+        Duration timeout = Duration.ofHours(1);
+        try (PortFixture pinged =
+                new PortFixture(new PortLimits(10, 10, 1_024, 1_024, timeout, timeout, intervalMin))) {
+            RawConnection connection =
+                    pinged.connect().send(RawConnection.PREFACE).send(RawConnection.SETTINGS);
+            for (int pings = 0; pings < 5; pings++) {
+                connection.send(PING);
+                while (!isPingAck(nextFrame(connection))) {
+                    // settings and window updates come in between
+                }
             }
         }
     }

@@ -35,18 +35,28 @@ class HostileClientTest {
     }
 
     @Test
-    void headersThatNeverEnd() throws IOException {
-        try (PortFixture port = new PortFixture(new PortLimits(10, 5, 1 << 20, 1_024, LONG, Duration.ofMillis(300)))) {
+    void headersThatNeverEnd() throws Exception {
+        HeldTimers loop = new HeldTimers();
+        try (PortFixture port =
+                new PortFixture(new PortLimits(10, 5, 1 << 20, 1_024, LONG, HeldTimers.TIMEOUT), loop)) {
             RawConnection connection = port.connect().send("GET /version HTTP/1.1\r\nSlow: ");
+            HeldTimers.Timer first = loop.nextTimer();
+            connection.send("x");
+            assertThat(loop.expire(first))
+                    .as("a further byte does not restart the timer")
+                    .isTrue();
             eventually("the end of the connection", () -> catchThrowable(() -> connection.send("x")) != null);
             port.awaitRefusal("too_slow");
         }
     }
 
     @Test
-    void aPrefaceWithoutSettings() throws IOException {
-        try (PortFixture port = new PortFixture(new PortLimits(10, 5, 1_024, 1_024, Duration.ofMillis(300), LONG))) {
-            port.connect().send(RawConnection.PREFACE).rest();
+    void aPrefaceWithoutSettings() throws Exception {
+        HeldTimers loop = new HeldTimers();
+        try (PortFixture port = new PortFixture(new PortLimits(10, 5, 1_024, 1_024, HeldTimers.TIMEOUT, LONG), loop)) {
+            RawConnection connection = port.connect().send(RawConnection.PREFACE);
+            assertThat(loop.expire(loop.nextTimer())).isTrue();
+            connection.rest();
             port.awaitRefusal("too_slow");
         }
     }

@@ -34,6 +34,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** A client port on a free local address, with services that record their calls, and clients of it. */
 public final class PortFixture implements AutoCloseable {
@@ -63,7 +64,12 @@ public final class PortFixture implements AutoCloseable {
     }
 
     PortFixture(PortLimits limits) throws IOException {
-        this(limits, 1, Set.of("*"), MemoryBudget.ofHeap(8L << 30));
+        this(limits, 1, Set.of("*"), MemoryBudget.ofHeap(8L << 30), null);
+    }
+
+    /** A port on the given loop, which it shuts down when it closes. */
+    PortFixture(PortLimits limits, HeldTimers loop) throws IOException {
+        this(limits, 1, Set.of("*"), MemoryBudget.ofHeap(8L << 30), loop);
     }
 
     public PortFixture(int groups) throws IOException {
@@ -71,31 +77,35 @@ public final class PortFixture implements AutoCloseable {
     }
 
     public PortFixture(int groups, Set<String> origins) throws IOException {
-        this(PortLimits.DEFAULT, groups, origins, MemoryBudget.ofHeap(8L << 30));
+        this(PortLimits.DEFAULT, groups, origins, MemoryBudget.ofHeap(8L << 30), null);
     }
 
     public PortFixture(MemoryBudget memory) throws IOException {
-        this(PortLimits.DEFAULT, 1, Set.of("*"), memory);
+        this(PortLimits.DEFAULT, 1, Set.of("*"), memory, null);
     }
 
-    private PortFixture(PortLimits limits, int groups, Set<String> origins, MemoryBudget memory) throws IOException {
+    private PortFixture(
+            PortLimits limits, int groups, Set<String> origins, MemoryBudget memory, @Nullable HeldTimers loop)
+            throws IOException {
         replica.memory = memory;
         while (replicas.size() < groups) {
             replicas.add(new HealthyReplica());
         }
-        port = ClientPort.start(
-                List.of(new ClientPort.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, null)),
-                new ClientPort.Content(
-                        List.of(new CountingKv().bindService(), new IdleWatch().bindService()),
-                        replicas,
-                        metrics,
-                        MESSAGE_BYTES_MAX,
-                        "3.5.30",
-                        "1.2.3",
-                        origins,
-                        new Refusals(metrics),
-                        () -> false),
-                limits);
+        List<ClientPort.Address> addresses =
+                List.of(new ClientPort.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, null));
+        ClientPort.Content content = new ClientPort.Content(
+                List.of(new CountingKv().bindService(), new IdleWatch().bindService()),
+                replicas,
+                metrics,
+                MESSAGE_BYTES_MAX,
+                "3.5.30",
+                "1.2.3",
+                origins,
+                new Refusals(metrics),
+                () -> false);
+        port = loop == null
+                ? ClientPort.start(addresses, content, limits)
+                : ClientPort.start(addresses, content, limits, loop, loop, List.of(loop));
     }
 
     public void awaitRefusal(String reason) {

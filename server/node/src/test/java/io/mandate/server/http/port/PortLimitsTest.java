@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 
 class PortLimitsTest {
     private static final Duration LONG = Duration.ofHours(1);
-    private static final Duration SHORT = Duration.ofMillis(50);
 
     @Test
     void connectionsBeyondTheLimitAreClosedUntilOneEnds() throws Exception {
@@ -51,22 +50,29 @@ class PortLimitsTest {
 
     @Test
     void aConnectionWithoutADetectableProtocolIsClosedAfterTheTimeout() throws Exception {
-        try (PortFixture port = new PortFixture(new PortLimits(10, 10, 1_024, 1_024, SHORT, LONG))) {
-            assertThat(port.connect().rest()).isEmpty();
-            assertThat(port.connect().send("PRI * HTTP").rest()).isEmpty();
+        HeldTimers loop = new HeldTimers();
+        try (PortFixture port = new PortFixture(new PortLimits(10, 10, 1_024, 1_024, HeldTimers.TIMEOUT, LONG), loop)) {
+            for (String sent : List.of("", "PRI * HTTP")) {
+                RawConnection connection = port.connect().send(sent);
+                assertThat(loop.expire(loop.nextTimer())).isTrue();
+                assertThat(connection.rest()).isEmpty();
+            }
         }
     }
 
     @Test
     void theHandshakeTimeoutDoesNotApplyToAnEstablishedConnection() throws Exception {
-        try (PortFixture port = new PortFixture(new PortLimits(10, 10, 1_024, 1_024, SHORT, LONG))) {
+        HeldTimers loop = new HeldTimers();
+        try (PortFixture port = new PortFixture(new PortLimits(10, 10, 1_024, 1_024, HeldTimers.TIMEOUT, LONG), loop)) {
             ManagedChannel channel = port.channel();
             PortFixture.kv(channel).range(PortFixture.range("a"));
             RawConnection http = port.connect().get("/version");
             http.response();
-            assertThat(port.connect().rest())
-                    .as("waits for the handshake timeout")
-                    .isEmpty();
+            RawConnection silent = port.connect();
+            for (int connections = 0; connections < 3; connections++) {
+                loop.expire(loop.nextTimer());
+            }
+            assertThat(silent.rest()).isEmpty();
             assertThat(http.get("/version").response()).startsWith("HTTP/1.1 200 OK");
             PortFixture.kv(channel).range(PortFixture.range("b"));
             assertThat(port.metrics.text().lines()).contains("mandate_client_connections 2");
@@ -75,9 +81,14 @@ class PortLimitsTest {
 
     @Test
     void anIdleHttpConnectionIsClosed() throws Exception {
-        try (PortFixture port = new PortFixture(new PortLimits(10, 10, 1_024, 1_024, LONG, SHORT))) {
+        HeldTimers loop = new HeldTimers();
+        try (PortFixture port = new PortFixture(new PortLimits(10, 10, 1_024, 1_024, LONG, HeldTimers.TIMEOUT), loop)) {
             RawConnection connection = port.connect().get("/version");
             assertThat(connection.response()).startsWith("HTTP/1.1 200 OK");
+            assertThat(loop.expire(loop.nextTimer()))
+                    .as("the timer from before the request")
+                    .isFalse();
+            eventually("the timer from after the request", () -> loop.expire(loop.nextTimer()));
             assertThat(connection.rest()).isEmpty();
         }
     }
