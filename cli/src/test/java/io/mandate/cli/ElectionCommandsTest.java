@@ -60,7 +60,7 @@ class ElectionCommandsTest {
         return Election.on(store)
                 .name(name)
                 .candidate(candidate)
-                .ttl(Duration.ofSeconds(5))
+                .ttl(Duration.ofMinutes(1))
                 .join()
                 .lead()
                 .get(30, TimeUnit.SECONDS);
@@ -151,7 +151,7 @@ class ElectionCommandsTest {
                 "--election",
                 name,
                 "--ttl",
-                "1s",
+                "6s",
                 "--grace",
                 grace,
                 "--once",

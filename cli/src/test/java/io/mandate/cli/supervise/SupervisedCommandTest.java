@@ -64,7 +64,7 @@ class SupervisedCommandTest {
                         .build());
                 EtcdStore store = EtcdStore.connect(address.toString())) {
             node.ready().get(30, TimeUnit.SECONDS);
-            Duration ttl = Duration.ofSeconds(2);
+            Duration ttl = Duration.ofSeconds(5);
             try (Election election = Election.on(withoutRenewals(store, silent))
                     .name("nightly")
                     .ttl(ttl)

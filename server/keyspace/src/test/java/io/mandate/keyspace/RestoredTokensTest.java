@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,7 +28,8 @@ import org.junit.jupiter.api.Test;
  * moves from other stores. {@code -Drestore.seeds} runs more of them.
  */
 class RestoredTokensTest {
-    private static final int SEEDS = Integer.getInteger("restore.seeds", 150);
+    private static final int SEEDS = Integer.getInteger("restore.seeds", 30);
+    private static final int SEEDS_LONG = 150;
     private static final int STEPS = 30;
     private static final long START_MICROS =
             TimeUnit.SECONDS.toMicros(Instant.parse("2026-06-01T00:00:00Z").getEpochSecond());
@@ -182,8 +184,8 @@ class RestoredTokensTest {
         return Keyspace.restore(reader);
     }
 
-    private static void check(Kind kind, long tokensBelow) {
-        for (long seed = 0; seed < SEEDS; seed++) {
+    private static void check(Kind kind, long tokensBelow, int seeds) {
+        for (long seed = 0; seed < seeds; seed++) {
             Lives lives = new Lives(seed, kind, false).run();
             assertThat(lives.violations).as("seed %d", seed).isEmpty();
             assertThat(lives.largestToken()).as("seed %d", seed).isLessThan(tokensBelow);
@@ -192,17 +194,25 @@ class RestoredTokensTest {
 
     @Test
     void tokensGrowAndKeepToFourteenDigits() {
-        check(Kind.PLAIN, RevisionClock.WIDE);
+        check(Kind.PLAIN, RevisionClock.WIDE, SEEDS);
     }
 
     @Test
     void tokensOfAStoreThatTheReleaseRestoredGrowAndStayExactInJavaScript() {
-        check(Kind.RESTORED_BY_THE_RELEASE, 1L << 53);
+        check(Kind.RESTORED_BY_THE_RELEASE, 1L << 53, SEEDS);
     }
 
     @Test
     void tokensGrowAfterAMoveFromAStoreThatIsAheadOfTheClock() {
-        check(Kind.RAISED_BEYOND_THE_CLOCK, RevisionClock.ABOVE_MAX);
+        check(Kind.RAISED_BEYOND_THE_CLOCK, RevisionClock.ABOVE_MAX, SEEDS);
+    }
+
+    @Test
+    @Tag("long")
+    void tokensGrowForManySeeds() {
+        check(Kind.PLAIN, RevisionClock.WIDE, SEEDS_LONG);
+        check(Kind.RESTORED_BY_THE_RELEASE, 1L << 53, SEEDS_LONG);
+        check(Kind.RAISED_BEYOND_THE_CLOCK, RevisionClock.ABOVE_MAX, SEEDS_LONG);
     }
 
     @Test

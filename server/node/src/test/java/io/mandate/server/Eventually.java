@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /**
  * Waits for something that other threads cause. The test kit has such a class too, but with a dependency on it this
- * module could not be built beside the election library.
+ * module would wait for the kit's own tests, and most modules wait for this one.
  */
 public final class Eventually {
     /** Only ends a test that would wait for ever. */

@@ -3,10 +3,12 @@ package io.mandate.server.etcd;
 import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.etcd.EtcdApiFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Context;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.LeaseRevokeRequest;
@@ -20,7 +22,6 @@ import io.mandate.etcdapi.election.LeaderResponse;
 import io.mandate.etcdapi.election.ProclaimRequest;
 import io.mandate.etcdapi.election.ResignRequest;
 import io.mandate.server.raft.ReplicationException;
-import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,13 @@ class ElectionServiceTest {
 
     private static <T> T done(ListenableFuture<T> future) throws Exception {
         return future.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    private static void assertFails(ListenableFuture<?> call, String text) {
+        assertThatThrownBy(() -> done(call)).cause().isInstanceOfSatisfying(StatusRuntimeException.class, failed -> {
+            assertThat(failed.getStatus().getCode()).isEqualTo(Status.Code.UNKNOWN);
+            assertThat(failed.getStatus().getDescription()).isEqualTo(text);
+        });
     }
 
     private String leader() {
@@ -144,7 +152,7 @@ class ElectionServiceTest {
         awaitCandidates(2);
         api.lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(2).build());
         resign(first);
-        assertThat(second).failsWithin(Duration.ofSeconds(WAIT_SECONDS_MAX));
+        assertFails(second, "election: session is expired");
     }
 
     @Test
@@ -179,7 +187,7 @@ class ElectionServiceTest {
         awaitCandidates(2);
         api.replica.failBarriersWith(ReplicationException.Kind.STOPPED);
         resign(first);
-        assertThat(second).failsWithin(Duration.ofSeconds(WAIT_SECONDS_MAX));
+        assertFails(second, "etcdserver: server stopped");
     }
 
     @Test

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 class LeaseSimulationTest {
-    private static final int SEEDS = 300;
+    private static final int SEEDS = 60;
+    private static final int SEEDS_LONG_FROM_ZERO = 300;
     private static final int SEEDS_LONG = 20_000;
     private static final int STEPS = 1_500;
 
@@ -25,6 +26,7 @@ class LeaseSimulationTest {
     @Test
     @Tag("long")
     void invariantsHoldUnderFaultsForManySeeds() {
+        checkInvariants(0, SEEDS_LONG_FROM_ZERO);
         checkInvariants(1_000_000, SEEDS_LONG);
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that writes a log is killed repeatedly, at random moments. */
+/** A process that writes a log is killed repeatedly, at random moments. {@code -Dlog.seed} chooses them. */
 @Tag("integration")
 @Timeout(900)
 class LogKillTest {
@@ -19,17 +19,16 @@ class LogKillTest {
 
     @Test
     void acknowledgedEntriesSurviveAKill() throws IOException {
-        killRepeatedly(3);
+        killRepeatedly(3, Long.getLong("log.seed", 1));
     }
 
     @Test
     @Tag("long")
     void acknowledgedEntriesSurviveManyKills() throws IOException {
-        killRepeatedly(100);
+        killRepeatedly(100, Long.getLong("log.seed", System.nanoTime()));
     }
 
-    private void killRepeatedly(int times) throws IOException {
-        long seed = System.nanoTime();
+    private void killRepeatedly(int times, long seed) throws IOException {
         System.out.println("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         LogProcess.Acknowledged acknowledged = new LogProcess.Acknowledged();

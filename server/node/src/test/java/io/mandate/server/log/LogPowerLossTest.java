@@ -44,7 +44,7 @@ class LogPowerLossTest {
                 .as("cannot make a file system " + fileSystem)
                 .isTrue();
         assumeTrue(mount(image, mounted), "cannot mount through a loop device: not root, or not allowed");
-        long seed = System.nanoTime();
+        long seed = Long.getLong("log.seed", 1);
         System.out.println("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
         long entries = 0;

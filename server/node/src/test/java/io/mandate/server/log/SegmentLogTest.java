@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -254,6 +255,16 @@ class SegmentLogTest {
 
     @Test
     void entriesCanBeReadWhileOthersAreWrittenAndFilesAreDeleted() throws Exception {
+        readWhileOthersAreWritten(1);
+    }
+
+    @Test
+    @Tag("long")
+    void entriesCanBeReadWhileManyOthersAreWrittenAndFilesAreDeleted() throws Exception {
+        readWhileOthersAreWritten(5);
+    }
+
+    private void readWhileOthersAreWritten(int rounds) throws Exception {
         try (SegmentLog log = open()) {
             append(log, 3, 50);
             AtomicBoolean ended = new AtomicBoolean();
@@ -264,7 +275,7 @@ class SegmentLogTest {
                 }
                 return count;
             });
-            for (int round = 0; round < 5; round++) {
+            for (int round = 0; round < rounds; round++) {
                 writeMuchInGroup(log, 0);
             }
             ended.set(true);

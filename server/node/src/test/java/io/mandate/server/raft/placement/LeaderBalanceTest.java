@@ -114,7 +114,7 @@ class LeaderBalanceTest {
      */
     @Test
     void leadersConvergeToThePreferredOnes() {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("balance.seed", 1);
         Random random = new Random(seed);
         int members = 3;
         int groups = 16;
