@@ -41,7 +41,7 @@ final class Findings {
     }
 
     /** Prints each invariant with the command that replays its first seed. */
-    void print(Object kind, String fault, PrintStream out) {
+    void print(SeededKind kind, String fault, PrintStream out) {
         byInvariant.forEach((invariant, found) -> out.printf(
                 Locale.ROOT,
                 "  %s in %,d seeds, first %s%n    ./dev seed %s %d%s: %s%n",
@@ -50,7 +50,7 @@ final class Findings {
                 found.firstSeeds,
                 kind,
                 found.firstSeeds.get(0),
-                fault.equals("NONE") ? "" : " " + fault,
+                fault.equals(SeededKind.NONE) ? "" : " " + fault,
                 found.firstMessage));
     }
 }

@@ -2,14 +2,16 @@ package io.mandate.verify.simulation;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.mandate.verify.simulation.shared.Outcome;
+import io.mandate.verify.simulation.SeededKind.Run;
 import io.mandate.verify.simulation.shared.Trace;
+import io.mandate.verify.simulation.store.Profile;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /** Runs a range of seeds on one thread and prints totals: the main class of {@code ./dev seeds}. */
@@ -19,8 +21,8 @@ public final class Sweep {
     /**
      * Exits as {@link Replay} does.
      *
-     * @param arguments a {@link SeededKind}, {@code all} of these, {@code raft} or {@code store}; the first seed; the
-     *     number of seeds; and optionally a planted fault, or a profile of the store
+     * @param arguments a {@link SeededKind}, or {@code all} for those of the library; the first seed; the number of
+     *     seeds; and optionally a planted fault, or a profile of the store
      */
     public static void main(String[] arguments) {
         // Otherwise every fault of every seed would be logged.
@@ -41,14 +43,11 @@ public final class Sweep {
                 throw new IllegalArgumentException(
                         "'" + arguments.get(2) + "' is no number of seeds: name one from 1 to 999999999");
             }
-            String fault = arguments.size() == 4 ? arguments.get(3) : "NONE";
-            if (ServerSweep.knows(arguments.get(0))) {
-                boolean held = ServerSweep.run(arguments.get(0), first, Long.parseLong(arguments.get(2)), fault, out);
-                return held ? Replay.HELD : Replay.VIOLATED;
-            }
+            String name = arguments.get(0);
+            String option = arguments.size() == 4 ? arguments.get(3) : SeededKind.NONE;
             boolean held = true;
-            for (SeededKind kind : kinds(arguments.get(0))) {
-                held &= sweep(kind, first, Long.parseLong(arguments.get(2)), fault, out);
+            for (SeededKind kind : name.equals("all") ? SeededKind.ofTheLibrary() : Set.of(SeededKind.named(name))) {
+                held &= sweep(kind, first, Long.parseLong(arguments.get(2)), option, out);
             }
             return held ? Replay.HELD : Replay.VIOLATED;
         } catch (IllegalArgumentException refused) {
@@ -57,49 +56,46 @@ public final class Sweep {
         }
     }
 
-    private static List<SeededKind> kinds(String name) {
-        List<SeededKind> all = List.of(SeededKind.values());
-        return name.equals("all")
-                ? all
-                : List.of(SeededKind.named(name)
-                        .orElseThrow(() -> new IllegalArgumentException(
-                                "there is no simulation '" + name + "': use raft, store, all, or one of " + all)));
-    }
-
-    static long cpuNanos() {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-    }
-
-    private static boolean sweep(SeededKind kind, long first, long seeds, String fault, PrintStream out) {
+    /** Returns whether every invariant held. The option of the store is a profile, and that of the others a fault. */
+    private static boolean sweep(SeededKind kind, long first, long seeds, String option, PrintStream out) {
+        Profile only = kind == SeededKind.STORE && !option.equals(SeededKind.NONE)
+                ? SeededKind.constant("profile", Profile.class, option)
+                : null;
+        String fault = only == null ? option : SeededKind.NONE;
+        kind.requireFault(fault);
         long beginNanos = cpuNanos();
         Findings findings = new Findings();
-        long terms = 0;
-        long pauses = 0;
-        long jumps = 0;
+        Map<String, Long> totals = new LinkedHashMap<>();
         Map<String, Long> counts = new LinkedHashMap<>();
+        long done = 0;
         for (long i = 0; i < seeds; i++) {
-            long seed = first + i;
-            Outcome outcome = kind.run(seed, fault, Trace.OFF);
-            terms += outcome.terms();
-            pauses += outcome.pauses();
-            jumps += outcome.jumps();
-            outcome.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
-            findings.add(seed, outcome.violations());
+            if (only == null || Profile.of(first + i) == only) {
+                Run run = runSeed(kind, first + i, fault);
+                run.totals().forEach((what, count) -> totals.merge(what, count, Long::sum));
+                run.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+                findings.add(first + i, run.violations());
+                done++;
+            }
         }
-        out.printf(
-                Locale.ROOT,
-                "%s: %,d seeds from %d, %,d terms, %,d pauses and %,d clock jumps inside tasks, %,d seeds violated, "
-                        + "%.1f s of CPU time%n",
-                kind,
-                seeds,
-                first,
-                terms,
-                pauses,
-                jumps,
-                findings.violatedSeeds(),
-                (cpuNanos() - beginNanos) / 1e9);
+        out.printf(Locale.ROOT, "%s: %,d seeds from %d, ", kind, done, first);
+        totals.forEach((what, count) -> out.printf(Locale.ROOT, "%,d %s, ", count, what));
+        double seconds = (cpuNanos() - beginNanos) / 1e9;
+        out.printf(Locale.ROOT, "%,d seeds violated, %.1f s of CPU time%n", findings.violatedSeeds(), seconds);
         counts.forEach((what, count) -> out.printf(Locale.ROOT, "  %,11d %s%n", count, what));
         findings.print(kind, fault, out);
         return findings.violatedSeeds() == 0;
+    }
+
+    /** Counts an exception as a violation: it must not cost the totals of all other seeds. */
+    private static Run runSeed(SeededKind kind, long seed, String fault) {
+        try {
+            return kind.run(seed, fault, Trace.OFF);
+        } catch (RuntimeException | AssertionError thrown) {
+            return Run.endedBy("Exception: " + thrown, Map.of(), Map.of());
+        }
+    }
+
+    private static long cpuNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 }

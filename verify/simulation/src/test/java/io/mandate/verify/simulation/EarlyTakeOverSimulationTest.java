@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.verify.simulation.lease.EarlyTakeOvers;
 import io.mandate.verify.simulation.lease.KeptConnections;
-import io.mandate.verify.simulation.shared.Outcome;
 import io.mandate.verify.simulation.shared.Trace;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +21,7 @@ class EarlyTakeOverSimulationTest {
 
     /** For a {@link MutatedSimulation}. */
     record Emulated(long seed) {
-        Outcome run() {
+        SeededKind.Run run() {
             return SeededKind.EARLY_EMULATED.run(seed, "NONE", Trace.OFF);
         }
     }
@@ -43,7 +42,7 @@ class EarlyTakeOverSimulationTest {
     private static void invariantsHold(SeededKind kind, long first, long seeds) {
         Map<String, Long> counts = new TreeMap<>();
         for (long seed = first; seed < first + seeds; seed++) {
-            Outcome outcome = kind.run(seed, "NONE", Trace.OFF);
+            SeededKind.Run outcome = kind.run(seed, "NONE", Trace.OFF);
             assertThat(outcome.violation()).as("./dev seed %s %d", kind, seed).isNull();
             outcome.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
         }

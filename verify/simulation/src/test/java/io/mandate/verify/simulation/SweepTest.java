@@ -20,12 +20,12 @@ class SweepTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("integration")
     void eachKindHasALineOfTotals() {
         assertThat(sweep("all 7 2")).isEqualTo(Replay.HELD);
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
                 .filteredOn(line -> !line.startsWith(" "))
-                .hasSize(SeededKind.values().length)
+                .hasSize(SeededKind.ofTheLibrary().size())
                 .allMatch(line -> line.contains(": 2 seeds from 7, ") && line.contains(" 0 seeds violated"));
     }
 
@@ -37,7 +37,7 @@ class SweepTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("integration")
     void seedsOfTheServerCountTheFaultsThatTookEffect() {
         assertThat(sweep("store 1 30 damage")).isEqualTo(Replay.HELD);
         assertThat(sweep("raft 1 10")).isEqualTo(Replay.HELD);
