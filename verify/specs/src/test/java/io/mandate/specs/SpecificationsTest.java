@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** TLC visits every state of each model. It must find no violation, and one with each planted mistake. */
-@Tag("servers")
+@Tag("long")
 @Timeout(600)
 class SpecificationsTest {
     private static final Pattern STATES =

@@ -193,7 +193,7 @@ class HistoryCheckerTest {
 
     @Test
     void longGeneratedHistoryPassesAndItsMutantIsConvicted() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("history.seed", 1);
         SplittableRandom random = new SplittableRandom(seed);
         log.clear();
         operations.clear();

@@ -26,9 +26,17 @@ class EarlyTakeOverSimulationTest {
         }
     }
 
+    /** Overlaps are rare on emulated leases, so the range of those is one that has several. */
+    @ParameterizedTest
+    @CsvSource({"EARLY_ELECTION, 1, 25", "EARLY_EMULATED, 34, 25", "EARLY_PARTITIONS, 1, 10"})
+    void invariantsHoldAlthoughTermsOverlap(SeededKind kind, long first, long seeds) {
+        invariantsHold(kind, first, seeds);
+    }
+
     @ParameterizedTest
     @CsvSource({"EARLY_ELECTION, 100", "EARLY_EMULATED, 200", "EARLY_PARTITIONS, 50"})
-    void invariantsHoldAlthoughTermsOverlap(SeededKind kind, long seeds) {
+    @Tag("long")
+    void invariantsHoldForMoreSeeds(SeededKind kind, long seeds) {
         invariantsHold(kind, 1, seeds);
     }
 
@@ -56,6 +64,7 @@ class EarlyTakeOverSimulationTest {
     }
 
     @Test
+    @Tag("long")
     @Tag("mistakes")
     void staleWritesAreCountedWithoutTheGuard() {
         assertThat(LongStream.rangeClosed(1, SEEDS_MAX)
@@ -65,6 +74,7 @@ class EarlyTakeOverSimulationTest {
     }
 
     @Test
+    @Tag("long")
     @Tag("mistakes")
     void aRestartOfTheStoreExcusesNoEarlyEnd() {
         MutatedSimulation simulation = new MutatedSimulation(

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("integration")
+@Tag("long")
 class PlantedLibraryMistakeTest {
     /** The search ends with the first seed that detects a mistake; the rarest shows in one of some tens. */
     private static final long SEEDS_MAX = 2_000;

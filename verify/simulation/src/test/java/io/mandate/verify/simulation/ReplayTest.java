@@ -52,7 +52,7 @@ class ReplayTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("long")
     void tracingChangesNothing() {
         for (long seed = 0; seed < 10; seed++) {
             for (SimulatedLeases.Kind leases : SimulatedLeases.Kind.values()) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class ElectionSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 100);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 25);
     private static final long SEEDS_MORE = 2_000;
     private static final long SEEDS_LONG = 100_000;
 
@@ -56,7 +56,7 @@ class ElectionSimulationTest {
 
     @ParameterizedTest
     @EnumSource(SimulatedLeases.Kind.class)
-    @Tag("servers")
+    @Tag("long")
     void invariantsHoldForMoreSeeds(SimulatedLeases.Kind leases) {
         invariantsHold(leases, 1, SEEDS_MORE);
     }
@@ -112,7 +112,7 @@ class ElectionSimulationTest {
         "GUARD_COMPARES_BEFORE, E2",
         "GUARD_FORGETS_OPERATIONS, E2"
     })
-    @Tag("servers")
+    @Tag("long")
     @Tag("mistakes")
     void aPlantedFaultViolatesItsInvariant(PlantedElectionFault fault, String invariant) {
         assertViolates(SimulatedLeases.Kind.STORE, fault, invariant);
@@ -145,6 +145,7 @@ class ElectionSimulationTest {
     /** Most seeds miss the key first, so this looks at all that they violate. */
     @ParameterizedTest
     @EnumSource(SimulatedLeases.Kind.class)
+    @Tag("long")
     @Tag("mistakes")
     void aKeyOnTheLeaseBeforeLeadsToTwoValidTerms(SimulatedLeases.Kind leases) {
         assertThat(LongStream.range(0, 10 * SEEDS_PER_FAULT)

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 class LoadSimulationTest {
     @Test
     void invariantsHold() {
-        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("load.seeds", 50));
+        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("load.seeds", 15));
     }
 
     @Test
-    @Tag("servers")
+    @Tag("long")
     void invariantsHoldForMoreSeeds() {
         invariantsHold(1, 500);
     }

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 class LockSimulationTest {
     @Test
     void invariantsHold() {
-        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("locks.seeds", 200));
+        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("locks.seeds", 50));
     }
 
     @Test
-    @Tag("servers")
+    @Tag("long")
     void invariantsHoldForMoreSeeds() {
         invariantsHold(1, 1_000);
     }

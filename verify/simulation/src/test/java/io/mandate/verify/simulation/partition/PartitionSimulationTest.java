@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 class PartitionSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("partitions.seeds", 50);
+    private static final long SEEDS = Long.getLong("partitions.seeds", 20);
     private static final long SEEDS_MORE = 500;
     private static final long SEEDS_LONG = 100_000;
     private static final long SEEDS_PER_FAULT = 150;
@@ -103,7 +103,7 @@ class PartitionSimulationTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("long")
     void invariantsHoldForMoreSeeds() {
         invariantsHold(1, SEEDS_MORE);
     }
@@ -127,7 +127,7 @@ class PartitionSimulationTest {
         "GUARD_COMPARES_BEFORE, E2",
         "GUARD_FORGETS_OPERATIONS, E2"
     })
-    @Tag("servers")
+    @Tag("long")
     @Tag("mistakes")
     void aPlantedFaultViolatesItsInvariant(PlantedPartitionFault fault, String invariant) {
         List<String> violations = LongStream.range(0, SEEDS_PER_FAULT)

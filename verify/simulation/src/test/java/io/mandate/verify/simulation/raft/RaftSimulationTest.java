@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class RaftSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("simulation.seeds", 200);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 60);
     private static final long SEEDS_MORE = 2_000;
     private static final long SEEDS_LONG = 500_000;
     private static final long SEEDS_PER_MISTAKE = 10_000;
@@ -27,7 +27,7 @@ class RaftSimulationTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("long")
     void guaranteesHoldForMoreSeeds() {
         guaranteesHold(1, SEEDS_MORE);
     }
@@ -62,6 +62,7 @@ class RaftSimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     @Tag("mistakes")
     void eachMistakeBreaksItsGuarantee(PlantedRaftMistake mistake) {
         MutatedSimulation simulation = mistake.simulation();

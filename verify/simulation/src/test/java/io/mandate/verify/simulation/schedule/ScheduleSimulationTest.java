@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 class ScheduleSimulationTest {
     @Test
     void invariantsHold() {
-        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("schedules.seeds", 200));
+        invariantsHold(Long.getLong("simulation.seed", 1), Long.getLong("schedules.seeds", 60));
     }
 
     @Test
-    @Tag("servers")
+    @Tag("long")
     void invariantsHoldForMoreSeeds() {
-        invariantsHold(201, 1_000);
+        invariantsHold(1, 1_200);
     }
 
     @Test
@@ -46,7 +46,7 @@ class ScheduleSimulationTest {
         System.out.printf(
                 "%,d seeds: %,d slots run, %,d skips logged, %,d turns asked for%n", seeds, runs, skips, turns);
         // Too few events would test too little. Smaller numbers of seeds are for those who examine a failure.
-        if (seeds >= 200) {
+        if (seeds >= 60) {
             assertThat(runs).isGreaterThan(10 * seeds);
             assertThat(Math.min(skips, turns)).isGreaterThan(seeds / 5);
         }

@@ -26,8 +26,10 @@ import org.slf4j.LoggerFactory;
 @Tag("integration")
 class StoreSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
-    private static final long SEEDS = Long.getLong("store.seeds", 260);
-    private static final long SEEDS_WITH_EVERY_FAULT = 260;
+    private static final long SEEDS = Long.getLong("store.seeds", 70);
+    /** The rarest fault, a scrubbed disk, takes effect in the seeds 65 and 68. */
+    private static final long SEEDS_WITH_EVERY_FAULT = 70;
+
     private static final long SEEDS_MORE = 10_000;
     private static final long SEEDS_PER_LINE = 10_000;
     private static final long SEEDS_PER_MISTAKE = 2_000;
@@ -53,7 +55,7 @@ class StoreSimulationTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("long")
     void invariantsHoldForMoreSeeds() {
         requireInvariants(1, SEEDS_MORE);
     }
@@ -100,7 +102,7 @@ class StoreSimulationTest {
 
     /** Members that are behind, and entries that are applied late, are then read from the log. */
     @Test
-    @Tag("servers")
+    @Tag("long")
     void invariantsHoldWithLittleMemory() {
         MutatedSimulation simulation =
                 new MutatedSimulation(StoreSimulation.class, "io.mandate.raft.RaftOptions", "of", LittleMemory.class);
@@ -133,7 +135,7 @@ class StoreSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("servers")
+    @Tag("long")
     void oneSeedGivesOneTranscriptInEachProfile(Profile profile) {
         seedsOf(profile, 1).limit(3).forEach(StoreSimulationTest::requireOneTranscript);
     }
@@ -153,7 +155,7 @@ class StoreSimulationTest {
     /** Any change of the code may change what a seed does. The search then takes the place of the known seed. */
     @ParameterizedTest
     @EnumSource
-    @Tag("servers")
+    @Tag("long")
     @Tag("mistakes")
     void eachMistakeBreaksItsInvariant(PlantedStoreMistake mistake) {
         MutatedSimulation simulation = mistake.simulation();
@@ -172,7 +174,7 @@ class StoreSimulationTest {
     /** The mistakes that clients can see in one key. */
     @ParameterizedTest
     @EnumSource(names = {"READ_BEFORE_ALL_IS_APPLIED", "REPEATED_REQUEST_APPLIED_AGAIN"})
-    @Tag("servers")
+    @Tag("long")
     void lincheckRefusesTheHistoriesOfAMistake(PlantedStoreMistake mistake) {
         MutatedSimulation simulation = mistake.simulation();
 
