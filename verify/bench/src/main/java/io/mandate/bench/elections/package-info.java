@@ -1,0 +1,8 @@
+/**
+ * Elections of this library and of others, on the same servers: {@code verify/bench/elections}. The other libraries have
+ * the scope "provided", so no other package may use this one.
+ */
+@NullMarked
+package io.mandate.bench.elections;
+
+import org.jspecify.annotations.NullMarked;
