@@ -68,7 +68,7 @@ class JudgeTest {
 
     @Test
     void theExampleOfTheManualPasses() {
-        assertThat(judge("nemesis/example-history.txt")).isZero();
+        assertThat(judge("../system/nemesis/example-history.txt")).isZero();
     }
 
     @Test
