@@ -26,9 +26,9 @@ class EarlyTakeOverSimulationTest {
         }
     }
 
-    /** Overlaps are rare on emulated leases, so the range of those is one that has several. */
+    /** Take-overs and overlaps are rare on emulated leases, so that range is one with several of each. */
     @ParameterizedTest
-    @CsvSource({"EARLY_ELECTION, 1, 25", "EARLY_EMULATED, 34, 25", "EARLY_PARTITIONS, 1, 10"})
+    @CsvSource({"EARLY_ELECTION, 1, 25", "EARLY_EMULATED, 72, 25", "EARLY_PARTITIONS, 1, 10"})
     void invariantsHoldAlthoughTermsOverlap(SeededKind kind, long first, long seeds) {
         invariantsHold(kind, first, seeds);
     }
