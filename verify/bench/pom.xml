@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-verify-report</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-fixtures</artifactId>
     </dependency>
     <dependency>

@@ -46,6 +46,11 @@
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-verify-report</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-testkit</artifactId>
       <scope>test</scope>
     </dependency>

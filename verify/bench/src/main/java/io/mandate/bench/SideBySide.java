@@ -6,7 +6,7 @@ import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
 import io.mandate.bench.metric.Row;
 import io.mandate.bench.report.JsonReport;
-import io.mandate.bench.report.Table;
+import io.mandate.bench.report.TextReport;
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.verify.process.ServerBinary;
 import java.io.IOException;
@@ -157,7 +157,7 @@ public final class SideBySide implements Callable<Integer> {
             String wakeUpMicros = String.format(Locale.ROOT, "%.1f", WakeUp.medianMicros());
             Results results = measure(settings, binaries, directory);
             out.println();
-            out.print(Table.render(results));
+            out.print(TextReport.render(results));
             out.println("Waking a thread took " + wakeUpMicros + " microseconds on this machine.");
             Map<String, String> facts = facts(settings, binaries);
             facts.put("wake-up, microseconds", wakeUpMicros);

@@ -2,6 +2,8 @@ package io.mandate.conformance;
 
 import io.mandate.conformance.Product.Server;
 import io.mandate.conformance.Result.Kind;
+import io.mandate.verify.report.Table;
+import io.mandate.verify.report.Template;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,11 +14,11 @@ import java.util.stream.Collectors;
 
 /** The results of all stores as Markdown: a summary, the suites, and each check that failed or did not apply. */
 final class ConformancePage {
-    private static final String HEAD = """
+    private static final Template PAGE = new Template("""
             # Conformance
 
             These are the results of the [test kit's](../library/testing.md) conformance suites on
-            [each store](../library/stores/index.md), at commit %s.
+            [each store](../library/stores/index.md), at commit {{commit}}.
             `./dev conformance` runs them and writes this page.
 
             A *real server* is the product that the row names. An *emulator* stands in for a service, which may behave
@@ -25,14 +27,14 @@ final class ConformancePage {
 
             ✓: all checks that apply have passed. ✗: one has failed. Empty: that run had no result for this suite.
 
-            """;
+            {{summary}}
+            {{suites}}
+            ## Exceptions
 
-    private final SortedMap<String, TestedStore> stores;
-    private final StringBuilder page = new StringBuilder();
+            {{exceptions}}
+            """);
 
-    private ConformancePage(SortedMap<String, TestedStore> stores) {
-        this.stores = stores;
-    }
+    private ConformancePage() {}
 
     /**
      * Writes the page.
@@ -41,27 +43,27 @@ final class ConformancePage {
      * @param commit at which they were tested
      */
     static String of(SortedMap<String, TestedStore> stores, List<Suite> suites, String commit) {
-        ConformancePage result = new ConformancePage(stores);
-        result.page.append(HEAD.formatted(commit));
-        result.summary(suites);
-        result.page.append(section(suites));
-        result.exceptions(suites);
-        return result.page.toString();
+        return PAGE.fill(Map.of(
+                "commit",
+                commit,
+                "summary",
+                summary(stores, suites),
+                "suites",
+                section(suites),
+                "exceptions",
+                exceptions(stores, suites)));
     }
 
-    private void summary(List<Suite> suites) {
-        List<String> titles = new ArrayList<>(List.of("store", "run on", "version", "tests in"));
-        suites.forEach(suite -> titles.add(suite.title()));
-        page.append(header(titles));
-        stores.forEach((name, store) -> {
-            List<String> cells = new ArrayList<>(List.of(
-                    name,
-                    store.server().text(),
-                    store.version().isEmpty() && store.server() != Server.NONE ? "not reported" : store.version(),
-                    store.modules().stream().map(module -> "`" + module + "`").collect(Collectors.joining(", "))));
-            suites.forEach(suite -> cells.add(summary(store, suite)));
-            page.append(row(cells));
-        });
+    private static String summary(SortedMap<String, TestedStore> stores, List<Suite> suites) {
+        Table table = new Table(
+                "store", "run on", "version", "tests in", suites.stream().map(Suite::title));
+        stores.forEach((name, store) -> table.row(
+                name,
+                store.server().text(),
+                store.version().isEmpty() && store.server() != Server.NONE ? "not reported" : store.version(),
+                store.modules().stream().map(module -> "`" + module + "`").collect(Collectors.joining(", ")),
+                suites.stream().map(suite -> summary(store, suite))));
+        return table.markdown();
     }
 
     private static String summary(TestedStore store, Suite suite) {
@@ -76,16 +78,13 @@ final class ConformancePage {
 
     /** The part of the page that depends only on the test kit. */
     static String section(List<Suite> suites) {
-        return "\n## The suites\n\n"
-                + header(List.of("suite", "checks", "subject"))
-                + suites.stream()
-                        .map(suite -> row(List.of(
-                                suite.title(), String.valueOf(suite.checks().size()), suite.text())))
-                        .collect(Collectors.joining());
+        Table table = new Table("suite", "checks", "subject");
+        suites.forEach(suite -> table.row(suite.title(), suite.checks().size(), suite.text()));
+        return "\n## The suites\n\n" + table.markdown();
     }
 
-    private void exceptions(List<Suite> suites) {
-        page.append("\n## Exceptions\n\n").append(header(List.of("check", "stores", "result")));
+    private static String exceptions(SortedMap<String, TestedStore> stores, List<Suite> suites) {
+        Table table = new Table("check", "stores", "result");
         for (Suite suite : suites) {
             for (Check check : suite.checks()) {
                 Map<String, List<String>> storesByResult = new LinkedHashMap<>();
@@ -93,10 +92,10 @@ final class ConformancePage {
                         .ifPresent(result -> storesByResult
                                 .computeIfAbsent(result, first -> new ArrayList<>())
                                 .add(name)));
-                storesByResult.forEach(
-                        (result, names) -> page.append(row(List.of(check.rule(), String.join(", ", names), result))));
+                storesByResult.forEach((result, names) -> table.row(check.rule(), String.join(", ", names), result));
             }
         }
+        return table.markdown();
     }
 
     private static Optional<String> exception(Result result) {
@@ -105,13 +104,5 @@ final class ConformancePage {
             case FAILED -> Optional.of("**failed**");
             case SKIPPED -> Optional.of("does not apply: " + result.reason());
         };
-    }
-
-    private static String header(List<String> titles) {
-        return row(titles) + "|---".repeat(titles.size()) + "|\n";
-    }
-
-    private static String row(List<String> cells) {
-        return cells.stream().collect(Collectors.joining(" | ", "| ", " |\n"));
     }
 }

@@ -1,6 +1,7 @@
 package io.mandate.bench.page;
 
 import com.google.gson.Gson;
+import io.mandate.verify.report.Series;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,14 @@
 package io.mandate.bench.page;
 
-import static io.mandate.bench.page.Series.show;
+import static io.mandate.verify.report.Series.show;
 
 import io.mandate.bench.metric.Metric;
 import io.mandate.bench.metric.Metrics;
+import io.mandate.verify.report.Plot;
+import io.mandate.verify.report.Series;
+import io.mandate.verify.report.Table;
+import io.mandate.verify.report.Template;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -16,7 +18,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Fills each {@code @name@} of the resource {@code performance.template} with a table, its plot and its notes. */
+/** Fills each place of the resource {@code performance.template} with a table, its plot and its notes. */
 final class Page {
     private static final List<String> PARTS = List.of(
             "mandate",
@@ -79,31 +81,39 @@ final class Page {
 
     private void write() throws IOException {
         Files.createDirectories(docs.resolve("images"));
-        try (InputStream template = Page.class.getResourceAsStream("/performance.template")) {
-            String page = new String(template.readAllBytes(), StandardCharsets.UTF_8)
-                    .replace("@leaderless@", leaderless())
-                    .replace("@run@", run())
-                    .replace("@resets@", living("resets", "control", "ms", "resets", "deposed leaders"))
-                    .replace(
-                            "@endurance@",
-                            living(
-                                    "endurance",
-                                    "restart",
-                                    "s",
-                                    "minutes",
-                                    "abrupt stops",
-                                    "orderly stops",
-                                    "writes",
-                                    "failed writes",
-                                    "deposed leaders"))
-                    .replace("@store@", store())
-                    .replace("@four-cores@", fourCores())
-                    .replace("@growth@", growth())
-                    .replace("@runs@", runs());
-            Files.writeString(
-                    docs.resolve("performance.md"),
-                    page.replaceAll("\n{3,}", "\n\n").strip() + "\n");
+        Map<String, String> sections = Map.of(
+                "leaderless", leaderless(),
+                "run", run(),
+                "resets", living("resets", "control", "ms", "resets", "deposed leaders"),
+                "endurance",
+                        living(
+                                "endurance",
+                                "restart",
+                                "s",
+                                "minutes",
+                                "abrupt stops",
+                                "orderly stops",
+                                "writes",
+                                "failed writes",
+                                "deposed leaders"),
+                "store", store(),
+                "four-cores", fourCores(),
+                "growth", growth(),
+                "runs", runs());
+        Files.writeString(
+                docs.resolve("performance.md"),
+                Template.of(Page.class, "/performance.template").fill(sections));
+    }
+
+    /** Writes the plot, and returns the Markdown that shows it. Without samples there is neither that nor a file. */
+    private String image(Plot plot, String name) throws IOException {
+        String link = "images/performance-" + name + ".svg";
+        if (plot.isEmpty()) {
+            Files.deleteIfExists(docs.resolve(link));
+            return "";
         }
+        Files.writeString(docs.resolve(link), plot.svg());
+        return "![" + plot.title() + "](" + link + ")";
     }
 
     private Findings part(String name) {
@@ -116,15 +126,14 @@ final class Page {
     }
 
     private String leaderless() throws IOException {
-        StringBuilder table =
-                head("library and store", cells(Stream.of(Ending.values()).map(ending -> ending.title)));
+        Table table = new Table("library and store", Stream.of(Ending.values()).map(ending -> ending.title));
         for (String library : LIBRARIES) {
-            table.append(row(
+            table.row(
                     library,
-                    cells(Stream.of(Ending.values())
-                            .map(ending -> bounded(leaderless(library, ending).summary("ms"))))));
+                    Stream.of(Ending.values())
+                            .map(ending -> bounded(leaderless(library, ending).summary("ms"))));
         }
-        Plot plot = new Plot("Milliseconds without a leader at a TTL of 10 s: each sample, and the median");
+        Plot plot = new Plot("Milliseconds without a leader at a TTL of 10 s: each sample, and the median", List.of());
         for (Ending ending : Ending.values()) {
             plot.heading(ending.title);
             for (String library : LIBRARIES) {
@@ -132,9 +141,9 @@ final class Page {
                 plot.add(library, series, bounded(show(series.median(), "ms")), library.startsWith("Mandate"));
             }
         }
-        return table
+        return table.markdownOfFigures()
                 + notes("mandate", "postgresql", "zookeeper", "kubernetes", "etcd")
-                + plot.write(docs, "leaderless");
+                + image(plot, "leaderless");
     }
 
     private static String bounded(String figures) {
@@ -143,7 +152,7 @@ final class Page {
     }
 
     private String run() {
-        StringBuilder table = head(
+        Table table = new Table(
                 "store",
                 "killed: command gone",
                 "killed: successor runs",
@@ -151,87 +160,86 @@ final class Page {
                 "releasing JVM, resident");
         Findings run = part("run");
         for (String store : List.of("Mandate", "PostgreSQL", "etcd")) {
-            table.append(row(
+            table.row(
                     store,
-                    cells(Stream.of("killed, gone", "killed, next", "stopped, next")
-                            .map(time -> run.series(store, time).summary("ms"))),
-                    show(run.series(store, "resident").median(), "MB")));
+                    Stream.of("killed, gone", "killed, next", "stopped, next")
+                            .map(time -> run.series(store, time).summary("ms")),
+                    show(run.series(store, "resident").median(), "MB"));
         }
-        return table.toString();
+        return table.markdownOfFigures();
     }
 
     private String living(String part, String time, String unit, String... counts) {
-        StringBuilder table = head("store", cells(STORES.stream()));
+        Table table = new Table("store", STORES.stream());
         for (String count : counts) {
-            table.append(row(
+            table.row(
                     count,
-                    cells(STORES.stream()
-                            .map(store -> show(part(part).series(store, count).median(), "")))));
+                    STORES.stream()
+                            .map(store -> show(part(part).series(store, count).median(), "")));
         }
-        return table
-                + row(
-                        time,
-                        cells(STORES.stream()
-                                .map(store -> part(part).series(store, time).summary(unit))))
-                + notes(part);
+        table.row(
+                time,
+                STORES.stream().map(store -> part(part).series(store, time).summary(unit)));
+        return table.markdownOfFigures() + notes(part);
     }
 
     private String store() throws IOException {
-        StringBuilder table = head("benchmark", part("store").fact("etcd").orElse("etcd"), "Mandate", "ratio");
-        Plot plot = new Plot("Mandate's advantage over etcd as a factor: below 1, etcd is better");
+        Table table = new Table("benchmark", part("store").fact("etcd").orElse("etcd"), "Mandate", "ratio");
+        Plot plot = new Plot("Mandate's advantage over etcd as a factor: below 1, etcd is better", List.of());
         for (Line line : Stream.concat(WRITES.stream(), OTHERS.stream()).toList()) {
             Series etcd = part("store").series("etcd", line.metric.id());
             Series mandate = part("store").series("mandate", line.metric.id());
-            table.append(compared(line.label, etcd, mandate, line.metric.unit()));
+            table.row(line.label, compared(etcd, mandate, line.metric.unit()));
             double factor = Math.pow(
                     mandate.median() / etcd.median(), line.metric.unit().equals("/s") ? 1 : -1);
             plot.add(line.label, new Series(List.of(factor)), show(factor, "×"), factor >= 1);
         }
-        return table + notes("store") + plot.write(docs, "store");
+        return table.markdownOfFigures() + notes("store") + image(plot, "store");
     }
 
     private String fourCores() {
-        StringBuilder table = head("benchmark", "as above", "layout of four cores", "ratio");
+        Table table = new Table("benchmark", "as above", "layout of four cores", "ratio");
         for (Line line : WRITES) {
             String id = line.metric.id();
-            table.append(compared(
+            table.row(
                     line.label,
-                    part("store").series("mandate", id),
-                    part("four-cores").series("mandate", id),
-                    line.metric.unit()));
+                    compared(
+                            part("store").series("mandate", id),
+                            part("four-cores").series("mandate", id),
+                            line.metric.unit()));
         }
-        return table + notes("four-cores");
+        return table.markdownOfFigures() + notes("four-cores");
     }
 
     private String growth() throws IOException {
-        StringBuilder table = head("what grows", "n", "time for n", "time for 10 n", "ratio");
-        Plot plot = new Plot("Milliseconds at one size and at ten times that: each round, and the median");
+        Table table = new Table("what grows", "n", "time for n", "time for 10 n", "ratio");
+        Plot plot = new Plot("Milliseconds at one size and at ten times that: each round, and the median", List.of());
         for (String what : List.of("elections", "partitions", "keys", "watchers")) {
             double size = part("growth").series(what, "size").median();
             Series few = part("growth").series(what, "few");
             Series many = part("growth").series(what, "many");
-            table.append(compared(what + " | " + show(size, ""), few, many, "ms"));
+            table.row(what, show(size, ""), compared(few, many, "ms"));
             plot.add(show(size, what), few, show(few.median(), "ms"), false);
             plot.add(show(10 * size, what), many, show(many.median(), "ms"), true);
         }
-        return table + notes("growth") + plot.write(docs, "growth");
+        return table.markdownOfFigures() + notes("growth") + image(plot, "growth");
     }
 
     private String runs() {
-        StringBuilder table = head("part", "commit", "day", "machine", "minutes", "load average");
+        Table table = new Table("part", "commit", "day", "machine", "minutes", "load average");
         List<String> machines = facts("machine");
-        parts.forEach((name, part) -> table.append(row(
+        parts.forEach((name, part) -> table.row(
                 "`" + name + "`",
                 part.fact("commit")
-                        .map(commit -> cells(Stream.of(
+                        .map(commit -> Stream.of(
                                 commit,
                                 part.fact("day").orElseThrow(),
                                 Integer.toString(1
                                         + machines.indexOf(part.fact("machine").orElseThrow())),
                                 show(part.series("run", "minutes").median(), ""),
-                                part.series("run", "load").summary(""))))
-                        .orElse(Series.MISSING + " | | | |"))));
-        return table
+                                part.series("run", "load").summary("")))
+                        .orElse(Stream.of(Series.MISSING, "", "", "", ""))));
+        return table.markdownOfFigures()
                 + list(Stream.concat(
                         machines.stream()
                                 .map(machine -> "Machine " + (1 + machines.indexOf(machine)) + ": " + machine + "."),
@@ -255,21 +263,8 @@ final class Page {
                 .collect(Collectors.joining("\n", "\n", "\n\n"));
     }
 
-    private static String compared(String label, Series base, Series other, String unit) {
-        return row(
-                label, show(base.median(), unit), show(other.median(), unit), show(other.median() / base.median(), ""));
-    }
-
-    private static StringBuilder head(String... titles) {
-        String row = row(titles);
-        return new StringBuilder(row + "|---|" + "--:|".repeat(row.split(" \\| ", -1).length - 1) + "\n");
-    }
-
-    private static String row(String... cells) {
-        return "| " + cells(Stream.of(cells)) + " |\n";
-    }
-
-    private static String cells(Stream<String> cells) {
-        return cells.collect(Collectors.joining(" | "));
+    private static Stream<String> compared(Series base, Series other, String unit) {
+        return Stream.of(
+                show(base.median(), unit), show(other.median(), unit), show(other.median() / base.median(), ""));
     }
 }

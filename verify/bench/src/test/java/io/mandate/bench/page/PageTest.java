@@ -24,7 +24,7 @@ class PageTest {
         assertThat(Files.readString(directory.resolve("performance.md")))
                 .contains("| jetcd on etcd | not measured | 250; 400 ms (4) | ≥ 20,000; ≥ 20,000 ms (1) |")
                 .contains("performance-leaderless.svg")
-                .doesNotContain("performance-store.svg", "NaN", "@");
+                .doesNotContain("performance-store.svg", "NaN", "{{");
         assertThat(directory.resolve("images/performance-leaderless.svg")).exists();
     }
 }

@@ -20,7 +20,7 @@ class ReportTest {
         addRounds(Product.ETCD, 9_000, 10_000, 11_000);
         addRounds(Product.MANDATE, 50_000, 39_000, 45_000);
 
-        assertThat(Table.render(results).lines())
+        assertThat(TextReport.render(results).lines())
                 .hasSize(2)
                 .anySatisfy(line -> assertThat(line.split(" {2,}"))
                         .containsExactly(
@@ -37,7 +37,7 @@ class ReportTest {
         addRounds(Product.ETCD, 9_000, 11_000);
         results.addVoid(Product.ETCD, METRIC, "3 failures");
 
-        String table = Table.render(results);
+        String table = TextReport.render(results);
 
         assertThat(table).contains("10000 (9000-11000) 1 void").contains("etcd, CAS, 64 outstanding: 3 failures");
         assertThat(results.voidCount()).isEqualTo(1);
@@ -64,7 +64,7 @@ class ReportTest {
 
     @Test
     void whatWasNotMeasuredHasNoLine() {
-        assertThat(Table.render(results).lines()).hasSize(1);
+        assertThat(TextReport.render(results).lines()).hasSize(1);
     }
 
     @Test
@@ -72,16 +72,16 @@ class ReportTest {
         results.addOthersCores(0.25);
         results.addOthersCores(0.75);
 
-        assertThat(Table.render(results))
+        assertThat(TextReport.render(results))
                 .endsWith("\nOther processes used 0.500 cores (0.250-0.750) while loops were measured.\n");
     }
 
     @Test
     void numbersKeepThreeDigits() {
-        assertThat(Table.number(0.0456)).isEqualTo("0.046");
-        assertThat(Table.number(1.234)).isEqualTo("1.23");
-        assertThat(Table.number(-12.34)).isEqualTo("-12.3");
-        assertThat(Table.number(12345.6)).isEqualTo("12346");
+        assertThat(TextReport.number(0.0456)).isEqualTo("0.046");
+        assertThat(TextReport.number(1.234)).isEqualTo("1.23");
+        assertThat(TextReport.number(-12.34)).isEqualTo("-12.3");
+        assertThat(TextReport.number(12345.6)).isEqualTo("12346");
     }
 
     @Test

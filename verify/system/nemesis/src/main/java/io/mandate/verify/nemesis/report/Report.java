@@ -1,19 +1,19 @@
 package io.mandate.verify.nemesis.report;
 
+import io.mandate.verify.report.Plot;
+import io.mandate.verify.report.Series;
+import io.mandate.verify.report.Table;
+import io.mandate.verify.report.Template;
 import io.mandate.verify.result.Result;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,9 +64,15 @@ public final class Report {
                 Map.entry("fuzz", Tables.fuzz(fuzz)),
                 Map.entry("soak", Tables.soak(soak)),
                 Map.entry("footprints", Tables.words(soak, "footprint", "of", "measure", "first", "second", "last")));
-        Files.writeString(docs.resolve("verification.md"), filled(tables));
-        Files.writeString(docs.resolve("images/recovery-of-clusters.svg"), Plot.of(clusters));
-        Files.writeString(docs.resolve("images/recovery-of-applications.svg"), Plot.of(applications));
+        Map<String, String> texts = new HashMap<>();
+        tables.forEach((name, table) -> texts.put(
+                name,
+                table.isEmpty() ? "This has not been run." : table.markdown().strip()));
+        Files.writeString(
+                docs.resolve("verification.md"),
+                Template.of(Report.class, "report.txt").fill(texts));
+        Files.writeString(docs.resolve("images/recovery-of-clusters.svg"), recoveries(clusters));
+        Files.writeString(docs.resolve("images/recovery-of-applications.svg"), recoveries(applications));
         return Stream.of(
                         List.of(clusters.getOrDefault("mandate", List.of()), mistakes, fuzz, soak),
                         guarded.values(),
@@ -77,13 +83,29 @@ public final class Report {
                 .toList();
     }
 
-    private static String filled(Map<String, Table> tables) throws IOException {
-        try (InputStream template = Objects.requireNonNull(Report.class.getResourceAsStream("report.txt"))) {
-            return Pattern.compile("\\{\\{(.*)}}")
-                    .matcher(new String(template.readAllBytes(), StandardCharsets.UTF_8))
-                    .replaceAll(name -> Matcher.quoteReplacement(
-                            Objects.requireNonNull(tables.get(name.group(1))).toString()));
-        }
+    /** Plots a row for each fault, with a series for each run. Times below 10 ms stand at the edge of the axis. */
+    private static String recoveries(Map<String, List<Result>> runs) {
+        Plot plot = new Plot(
+                "The longest time without an acknowledged write, in milliseconds: each fault, and the median",
+                List.copyOf(runs.keySet()));
+        List<Map<String, List<Double>>> byRun = runs.values().stream()
+                .map(slices -> Tables.values(slices, "recovery")
+                        .map(line -> line.split(" ", -1))
+                        .collect(Collectors.groupingBy(
+                                words -> words[0],
+                                Collectors.mapping(
+                                        words -> Math.max(10, Double.parseDouble(words[1])), Collectors.toList()))))
+                .toList();
+        byRun.stream()
+                .flatMap(millis -> millis.keySet().stream())
+                .distinct()
+                .sorted()
+                .forEach(fault -> plot.add(
+                        fault,
+                        byRun.stream()
+                                .map(millis -> new Series(millis.getOrDefault(fault, List.of())))
+                                .toList()));
+        return plot.svg();
     }
 
     private Map<String, List<Result>> runs(String kind, List<String> names) throws IOException {
@@ -115,7 +137,7 @@ public final class Report {
     }
 
     private Table builds() {
-        Table table = Table.of("runs", "commits", "machine");
+        Table table = new Table("runs", "commits", "machine");
         all.forEach((kind, slices) -> table.row(kind, distinct(slices, "commit"), distinct(slices, "machine")));
         return table;
     }

@@ -1,6 +1,7 @@
 package io.mandate.verify.nemesis.report;
 
 import io.mandate.verify.nemesis.rig.Seeds;
+import io.mandate.verify.report.Table;
 import io.mandate.verify.result.Result;
 import io.mandate.verify.result.Result.Verdict;
 import java.util.List;
@@ -16,7 +17,7 @@ final class Tables {
 
     static Table clusters(Map<String, List<Result>> runs) {
         Table table =
-                Table.of("server", "scenarios", "void", "failed", "operations", "acknowledged writes", "findings");
+                new Table("server", "scenarios", "void", "failed", "operations", "acknowledged writes", "findings");
         runs.forEach((server, all) -> table.row(
                 server,
                 all.size(),
@@ -29,7 +30,7 @@ final class Tables {
     }
 
     static Table guarded(Map<String, List<Result>> runs) {
-        Table table = Table.of(
+        Table table = new Table(
                 "store",
                 "scenarios",
                 "void",
@@ -55,7 +56,7 @@ final class Tables {
     }
 
     static Table corrupted(Map<String, List<Result>> runs) {
-        Table table = Table.of("setup", "scenarios", "corrupted scenarios", "late writes", "void", "other findings");
+        Table table = new Table("setup", "scenarios", "corrupted scenarios", "late writes", "void", "other findings");
         runs.forEach((setup, all) -> table.row(
                 setup,
                 all.size(),
@@ -67,22 +68,22 @@ final class Tables {
     }
 
     static Table fired(Map<String, List<Result>> runs) {
-        Table table = new Table(Stream.concat(Stream.of("fault"), runs.keySet().stream()));
+        Table table = new Table("fault", runs.keySet().stream());
         runs.values().stream()
                 .flatMap(all -> values(all, "fired"))
                 .distinct()
                 .sorted()
-                .forEach(fault -> table.row(Stream.concat(
-                        Stream.of("`" + fault + "`"),
+                .forEach(fault -> table.row(
+                        "`" + fault + "`",
                         runs.values().stream()
                                 .map(all -> values(all, "fired")
                                         .filter(fault::equals)
-                                        .count()))));
+                                        .count())));
         return table;
     }
 
     static Table resets(Map<String, List<Result>> runs) {
-        Table table = Table.of("setup", "fault", "leader kept its term", "leader was deposed");
+        Table table = new Table("setup", "fault", "leader kept its term", "leader was deposed");
         runs.forEach((setup, all) -> Stream.concat(values(all, "survived"), values(all, "deposed"))
                 .distinct()
                 .sorted()
@@ -95,7 +96,7 @@ final class Tables {
     }
 
     static Table simulations(Map<String, List<Result>> runs) {
-        Table table = Table.of("simulation", "seeds", "terms", "seeds with a violation");
+        Table table = new Table("simulation", "seeds", "terms", "seeds with a violation");
         runs.forEach((kind, all) -> table.row(kind, distinctSeeds(all), sum(all, "terms"), sum(all, "violated")));
         return table;
     }
@@ -109,7 +110,7 @@ final class Tables {
     }
 
     static Table fuzz(List<Result> runs) {
-        Table table = Table.of("parser", "seconds", "inputs", "lines covered", "verdict", "findings");
+        Table table = new Table("parser", "seconds", "inputs", "lines covered", "verdict", "findings");
         runs.forEach(run -> table.row(
                 run.text("parser"),
                 run.sum("seconds"),
@@ -121,7 +122,7 @@ final class Tables {
     }
 
     static Table soak(List<Result> runs) {
-        Table table = Table.of("minutes", "requests", "guarded writes", "terms", "restarts", "verdict", "findings");
+        Table table = new Table("minutes", "requests", "guarded writes", "terms", "restarts", "verdict", "findings");
         runs.forEach(run -> table.row(
                 run.sum("minutes"),
                 run.sum("requests"),
@@ -135,7 +136,7 @@ final class Tables {
 
     /** A row for each line of this name, and a cell for each of its words. */
     static Table words(List<Result> runs, String name, String... titles) {
-        Table table = Table.of(titles);
+        Table table = new Table(Stream.of(titles));
         values(runs, name)
                 .forEach(line -> table.row(Stream.of(line.split(" "))
                         .map(word -> word.matches("\\d+") ? (Object) Long.valueOf(word) : word)));
@@ -161,7 +162,7 @@ final class Tables {
                         .collect(Collectors.joining(", "));
     }
 
-    private static Stream<String> values(List<Result> all, String name) {
+    static Stream<String> values(List<Result> all, String name) {
         return all.stream().flatMap(result -> result.all(name).stream());
     }
 

@@ -50,7 +50,7 @@ class ReportTest {
                         "This has not been run.")
                 .doesNotContain("{{");
         assertThat(Files.readAllLines(docs.resolve("images/recovery-of-clusters.svg")))
-                .filteredOn(line -> line.contains("r=\"3\""))
+                .filteredOn(line -> line.startsWith("<circle"))
                 .hasSize(3);
     }
 

@@ -5,7 +5,7 @@ import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
 import io.mandate.bench.metric.Summary;
-import java.util.ArrayList;
+import io.mandate.verify.report.Table;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,27 +13,24 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** The results for people: one line for each metric, with medians, extremes and ratio. */
-public final class Table {
+public final class TextReport {
     private static final String VOID_MARK = "void";
-    private static final List<String> HEADING =
-            List.of("work", "quantity", "unit", "etcd (min-max)", "Mandate (min-max)", "ratio");
 
-    private Table() {}
+    private TextReport() {}
 
     public static String render(Results results) {
-        List<List<String>> lines = new ArrayList<>();
-        lines.add(HEADING);
+        Table table = new Table("work", "quantity", "unit", "etcd (min-max)", "Mandate (min-max)", "ratio");
         Set<String> reasons = new TreeSet<>();
         for (Metric metric : Metrics.ALL) {
             if (results.hasAny(metric)) {
-                lines.add(line(results, metric));
+                table.row(line(results, metric).stream());
                 for (Product product : Product.values()) {
                     results.voids(product, metric)
                             .forEach(reason -> reasons.add(product.title() + ", " + metric.work() + ": " + reason));
                 }
             }
         }
-        StringBuilder text = new StringBuilder(align(lines));
+        StringBuilder text = new StringBuilder(table.text());
         results.othersCores()
                 .ifPresent(others -> text.append("\nOther processes used ")
                         .append(number(others.median()))
@@ -58,7 +55,7 @@ public final class Table {
                 metric.unit(),
                 cell(results, Product.ETCD, metric),
                 cell(results, Product.MANDATE, metric),
-                Summary.ratio(mandate, etcd).map(Table::number).orElse(""));
+                Summary.ratio(mandate, etcd).map(TextReport::number).orElse(""));
     }
 
     private static String cell(Results results, Product product, Metric metric) {
@@ -76,25 +73,5 @@ public final class Table {
         double magnitude = Math.abs(value);
         int decimals = magnitude >= 100 ? 0 : magnitude >= 10 ? 1 : magnitude >= 1 ? 2 : 3;
         return String.format(Locale.ROOT, "%." + decimals + "f", value);
-    }
-
-    private static String align(List<List<String>> lines) {
-        int columns = HEADING.size();
-        int[] widths = new int[columns];
-        for (List<String> line : lines) {
-            for (int i = 0; i < columns; i++) {
-                widths[i] = Math.max(widths[i], line.get(i).length());
-            }
-        }
-        StringBuilder text = new StringBuilder();
-        for (List<String> line : lines) {
-            StringBuilder padded = new StringBuilder();
-            for (int i = 0; i < columns; i++) {
-                padded.append(line.get(i))
-                        .append(" ".repeat(widths[i] - line.get(i).length() + 2));
-            }
-            text.append(padded.toString().stripTrailing()).append('\n');
-        }
-        return text.toString();
     }
 }

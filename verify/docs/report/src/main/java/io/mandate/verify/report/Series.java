@@ -1,31 +1,31 @@
-package io.mandate.bench.page;
+package io.mandate.verify.report;
 
 import java.util.List;
 import java.util.Locale;
 
 /** Samples in ascending order. What is computed from none is NaN, which is shown as not measured. */
-record Series(List<Double> values) {
-    static final String MISSING = "not measured";
+public record Series(List<Double> values) {
+    public static final String MISSING = "not measured";
 
-    Series {
+    public Series {
         values = values.stream().sorted().toList();
     }
 
     /** By nearest rank. */
-    double at(int percent) {
+    public double at(int percent) {
         return values.isEmpty() ? Double.NaN : values.get(Math.max(0, (percent * values.size() + 99) / 100 - 1));
     }
 
-    double median() {
+    public double median() {
         return values.isEmpty() ? Double.NaN : (at(50) + values.get(values.size() / 2)) / 2;
     }
 
     /** The median, the 99th percentile and the number of the samples. */
-    String summary(String unit) {
+    public String summary(String unit) {
         return values.isEmpty() ? MISSING : show(median(), "") + "; " + show(at(99), unit) + " (" + values.size() + ")";
     }
 
-    static String show(double value, String unit) {
+    public static String show(double value, String unit) {
         if (!Double.isFinite(value)) {
             return MISSING;
         }
