@@ -133,6 +133,7 @@ public final class HandOver {
         @Override
         public void termBegan(HandOverEvent.TermBegan event) {
             transition(new State.Leading(now));
+            requestTick();
         }
 
         @Override
@@ -167,9 +168,9 @@ public final class HandOver {
         @Override
         public void jobChanged(HandOverEvent.JobChanged event) {
             jobs.put(event.job(), event.activity());
-            // A job that takes up work ends no wait.
+            // A job that takes up work ends no wait, and may finish storing which slots it has skipped.
             Kind kind = event.activity().kind();
-            if (asksForTurn || closing.contains(event.job()) || (kind != Kind.READING && kind != Kind.RUNNING)) {
+            if (kind != Kind.READING && kind != Kind.RUNNING) {
                 requestTick();
             }
         }

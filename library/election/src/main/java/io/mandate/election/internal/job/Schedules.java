@@ -8,6 +8,7 @@ import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.WorkThreads;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -26,7 +27,7 @@ public final class Schedules {
     private final ElectionDriver election;
     private final Set<String> names = new HashSet<>();
     /** The elections of the schedules that are spread. */
-    private final Set<ElectionDriver> spread = new HashSet<>();
+    private final Set<ElectionDriver> spread = new LinkedHashSet<>();
     /** Null until the first work, which most candidates never get. */
     private @Nullable JobCampaign campaign;
 

@@ -154,7 +154,8 @@ class HandOverTest {
         assertThat(after(job("a", Kind.LATE_AND_STUCK), new JobClosing("a"))).isEmpty();
         assertThat(handOver.allows("a", due(0))).isFalse();
         assertThat(handOver.allows("b", due(0))).isTrue();
-        assertThat(after(job("a", Kind.READING))).containsExactly(new Stop("a"));
+        assertThat(after(job("a", Kind.READING))).isEmpty();
+        assertThat(after(job("a", Kind.IDLE))).containsExactly(new Stop("a"));
 
         after(job("a", Kind.IDLE));
         assertThat(handOver.allows("a", due(0))).as("the name is free again").isTrue();
