@@ -3,8 +3,6 @@ package io.mandate.election;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.testkit.InMemoryStore;
-import io.mandate.testkit.SimulatedStore;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.UUID;
@@ -32,24 +30,23 @@ class LockLifetimeTest {
         assertThat(candidates.soon(first.term().ended())).isEqualTo(TermEnd.OVERDUE);
     }
 
+    /** Virtual time stands still at the end, so a timer that was not cancelled would keep the lock for ever. */
     @Test
-    void aLockObjectThatIsNeverClosedIsNotKept() throws InterruptedException {
-        try (InMemoryStore store = SimulatedStore.inMemory();
-                ElectionRuntime runtime = ElectionRuntime.create()) {
-            ElectionBuilder locks = Election.on(store).runtime(runtime);
-            WeakReference<String> name = useOnce(locks);
-            locks.name("another");
+    void aLockObjectThatIsNeverClosedIsNotKept() {
+        ElectionBuilder locks = candidates.describe("one");
+        WeakReference<String> name = useOnce(locks);
+        locks.name("another");
+        candidates.time.runFor(Duration.ofMillis(500));
 
-            eventually("the lock is collected", () -> {
-                System.gc();
-                return name.get() == null;
-            });
-        }
+        eventually("the lock is collected", () -> {
+            System.gc();
+            return name.get() == null;
+        });
     }
 
-    private static WeakReference<String> useOnce(ElectionBuilder locks) throws InterruptedException {
+    private WeakReference<String> useOnce(ElectionBuilder locks) {
         String name = "order/" + UUID.randomUUID();
-        locks.name(name).lock().acquire().close();
+        candidates.soon(candidates.soon(locks.name(name).lock().acquireAsync()).unlock());
         return new WeakReference<>(name);
     }
 }

@@ -309,6 +309,8 @@ public final class Candidate implements LeaseListener {
         @Override
         public void left(CandidacyEffect.Left effect) {
             state = ElectionHealth.State.NOT_CAMPAIGNING;
+            // The timer of the last poll would keep this candidate in memory. A later look plans its own.
+            driver.stop();
             if (closing != null) {
                 closing.cancel();
                 closing = null;
