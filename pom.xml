@@ -131,12 +131,12 @@
     <api.unstable>${maven.deploy.skip}</api.unstable>
     <javadoc.doclint>all,-missing</javadoc.doclint>
 
-    <!-- The tiers of tests by tag: none in "mvn test", "integration" in "mvn verify", "servers" with -Pservers and
-      "long" with -Plong. Of several tags, which a test can inherit, the last in this order decides. -->
+    <!-- The tiers of tests by tag: none in "mvn test", "integration" in "mvn verify", "slow" and "servers" in .ci/run,
+      and "long" in .ci/long. Of several tags, which a test can inherit, the last in this order decides. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <integrationGroups>integration</integrationGroups>
-    <integrationExcludedGroups>servers | long</integrationExcludedGroups>
+    <integrationExcludedGroups>slow | servers | long</integrationExcludedGroups>
     <!-- Classes of tests run side by side in so many JVMs: half of them wait for something most of the time. -->
     <test.jvms>2</test.jvms>
     <!-- A JVM that takes longer is ended, and its threads are dumped beside the reports: no test hangs the build. -->
@@ -604,7 +604,7 @@
               <mandate.conformance.results>${project.build.directory}/conformance</mandate.conformance.results>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
-            <excludedGroups>integration | servers | long</excludedGroups>
+            <excludedGroups>integration | slow | servers | long</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -697,15 +697,6 @@
           <violationSeverity>error</violationSeverity>
           <configLocation>${project.basedir}/.mvn/checkstyle.xml</configLocation>
         </configuration>
-        <executions>
-          <execution>
-            <id>texts</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -723,20 +714,12 @@
             <removeUnusedImports />
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>validate</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Error Prone and NullAway, which make compiling several times slower. -->
+    <!-- The formatter, Checkstyle, Error Prone and NullAway. They are too slow for the build after every change. -->
     <profile>
       <id>checks</id>
       <build>
@@ -767,6 +750,31 @@
           </plugins>
         </pluginManagement>
         <plugins>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <id>texts</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <!-- Removes the classes of an earlier build, which the compiler would keep without checking them. -->
           <plugin>
             <artifactId>maven-clean-plugin</artifactId>
@@ -795,14 +803,12 @@
         </plugins>
       </build>
     </profile>
-    <!-- Only what it takes to run the code: no tests, linters or static analysis. -->
+    <!-- Only what it takes to run the code: no tests, and no warnings of the compiler. -->
     <profile>
       <id>quick</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <skipTests>true</skipTests>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
       </properties>
       <build>
         <pluginManagement>
@@ -900,7 +906,7 @@
       </build>
     </profile>
     <!-- With "quick", the build of ./mandate. Maven downloads a plugin that is only skipped, so these are unbound. Its
-      own directory keeps the classes apart from those that the static analysis has checked. -->
+      own directory keeps the classes apart from those whose warnings the compiler has checked. -->
     <profile>
       <id>launcher</id>
       <build>
@@ -951,39 +957,25 @@
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions>
-              <execution>
-                <id>texts</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- Only the tests tagged "servers": they need another program, or take too long for "mvn verify". The style was
-      checked by that command. -->
+    <!-- Only the tests tagged "slow": they need nothing more than "mvn verify" does, but take too long for it. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <skipUnitTests>true</skipUnitTests>
+        <integrationGroups>slow</integrationGroups>
+        <integrationExcludedGroups>servers | long</integrationExcludedGroups>
+      </properties>
+    </profile>
+    <!-- The tests tagged "slow", and those tagged "servers", which need what verify/servers/install installs. -->
     <profile>
       <id>servers</id>
       <properties>
         <skipUnitTests>true</skipUnitTests>
-        <integrationGroups>servers</integrationGroups>
+        <integrationGroups>slow | servers</integrationGroups>
         <integrationExcludedGroups>long</integrationExcludedGroups>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
       </properties>
     </profile>
     <!-- The long runs: only tests tagged "long" (see CONTRIBUTING.md). -->

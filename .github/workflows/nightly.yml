@@ -9,34 +9,38 @@ permissions:
   contents: read
 
 jobs:
+  slices:
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "names=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
   long:
+    needs: slices
     runs-on: ubuntu-latest
     container:
       image: debian:bookworm
-      # Tests kill process trees, and something must reap the orphans.
-      options: --init
+      # Tests kill process trees, and something must reap the orphans. The nemesis needs namespaces and loop devices.
+      options: --init --privileged
     timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        slice: ${{ fromJSON(needs.slices.outputs.names) }}
     steps:
       - run: apt-get -q update && apt-get -qy install ca-certificates git
       - uses: actions/checkout@v4
         with:
-          # The released build is made from the history.
+          # The released builds are made from the history.
           fetch-depth: 0
       - uses: ./.github/actions/servers
-      - run: . verify/servers/target/env && mvn -B -ntp -fae -Plong verify
-
-  seeds:
-    runs-on: ubuntu-latest
-    timeout-minutes: 120
-    strategy:
-      fail-fast: false
-      matrix:
-        kind: [election, emulated, locks, schedules, partitions, load, raft, store]
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - if: matrix.slice == 'jdk25'
+        uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
-          cache: maven
-      - run: ./dev seeds ${{ matrix.kind }} 1 200000
+          java-version: 25
+      - run: JAVA25_HOME=${JAVA_HOME-} .ci/long ${{ matrix.slice }}

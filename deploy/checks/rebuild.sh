@@ -4,7 +4,7 @@
 needs git mvn:maven
 
 build() {
-    TZ=Asia/Kathmandu quietly mvn -B -f "$copy" -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip \
+    TZ=Asia/Kathmandu quietly mvn -B -f "$copy" -Dmaven.test.skip \
         -pl deploy -am package
 }
 

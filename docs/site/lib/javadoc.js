@@ -41,7 +41,7 @@ export function apiModules(project) {
 const run = (command, ...options) => execFileSync(command, options, { cwd: PROJECT, stdio: 'inherit' })
 
 function classPath(modules) {
-    run('mvn', '-q', '-B', '-Dspotless.check.skip', '-Dcheckstyle.skip', '-pl', modules.join(), '-am', 'compile',
+    run('mvn', '-q', '-B', '-pl', modules.join(), '-am', 'compile',
         'dependency:build-classpath', '-DincludeScope=compile', `-Dmdep.outputFile=${CLASS_PATH}`)
     const entries = modules.flatMap((module) =>
         [join(module, 'target/classes'), ...read(PROJECT, module, CLASS_PATH).split(delimiter)])

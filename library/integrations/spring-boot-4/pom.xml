@@ -207,7 +207,7 @@
     <profile>
       <id>servers</id>
       <properties>
-        <integrationGroups>integration | servers</integrationGroups>
+        <integrationGroups>integration | slow | servers</integrationGroups>
       </properties>
       <build>
         <plugins>

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The numbers of requests in docs/library/partitions.md. */
+@Tag("slow")
 class StoreRequestsTest {
     private static final int PARTITIONS = 600;
 

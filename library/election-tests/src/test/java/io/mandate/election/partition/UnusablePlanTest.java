@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** While the plan cannot be read or written, partitions stay with their owners, and the error is logged once. */
@@ -62,6 +63,7 @@ class UnusablePlanTest {
     }
 
     @Test
+    @Tag("slow")
     void whileThePlanIsTooLongMembersKeepTheirPartitionsAndLogItOnce() {
         orders.join("a");
         orders.awaitOwned("a", 12);

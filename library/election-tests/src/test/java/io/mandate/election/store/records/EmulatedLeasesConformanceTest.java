@@ -8,7 +8,9 @@ import io.mandate.testkit.InMemoryCasStore;
 import io.mandate.testkit.StoreConformance;
 import java.util.concurrent.ForkJoinPool;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class EmulatedLeasesConformanceTest extends StoreConformance {
     private static final InMemoryCasStore RECORDS = new InMemoryCasStore(ForkJoinPool.commonPool());
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What elections cost on a store without leases that answers after 5 ms: requests for each second in which nothing
  * happens. Databases in clouds are paid by the request. In virtual time, so the numbers are the same in each run.
  */
+@Tag("slow")
 class EmulatedLeasesCostTest {
     private static final Duration SETTLING = Duration.ofMinutes(2);
     private static final Duration MEASURED = Duration.ofMinutes(1);
