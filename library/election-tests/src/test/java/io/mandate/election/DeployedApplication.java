@@ -9,14 +9,11 @@ import java.time.Duration;
 /** Uses the runtime of its class loader, and closes it. */
 public final class DeployedApplication implements Runnable {
     /** The store in memory has a thread until the time of its last lease is over. */
-    private static final Duration TTL = Duration.ofSeconds(1);
-
     @Override
     public void run() {
         try (InMemoryStore store = SimulatedStore.inMemory()) {
             Election election = Election.on(store)
                     .name("billing")
-                    .ttl(TTL)
                     .drainTimeout(Duration.ofMillis(10))
                     .join();
             election.runWhileLeading(term -> {});
@@ -24,7 +21,6 @@ public final class DeployedApplication implements Runnable {
             election.lead().join();
             PartitionMembership member = PartitionedWorkload.of(store, "orders", 2)
                     .member("only")
-                    .ttl(TTL)
                     .join(partition -> partition.drainRequested().join());
             member.joined().join();
             ElectionRuntime.ofProcess().close();

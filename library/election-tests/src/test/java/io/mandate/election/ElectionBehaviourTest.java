@@ -32,6 +32,9 @@ import org.junit.jupiter.api.Timeout;
 /** The behaviour of elections with real threads, in real time. */
 @Timeout(60)
 class ElectionBehaviourTest {
+    /** For tests that wait for renewals or polls, and that pass also if a busy machine ends the lease. */
+    private static final Duration SHORT_TTL = Duration.ofMillis(600);
+
     private InMemoryStore server;
     private LeaseStore store;
 
@@ -48,7 +51,7 @@ class ElectionBehaviourTest {
     }
 
     private ElectionBuilder candidate(String who) {
-        return Election.on(store).name("job").ttl(Duration.ofMillis(600)).candidate(who);
+        return Election.on(store).name("job").candidate(who);
     }
 
     private static void awaitInterruption(CountDownLatch begun) throws InterruptedException {
@@ -225,7 +228,7 @@ class ElectionBehaviourTest {
         };
         try (Election election = Election.on(counted)
                         .name("job")
-                        .ttl(Duration.ofMillis(600))
+                        .ttl(SHORT_TTL)
                         .listener(listener)
                         .join();
                 Leadership leads = election.lead().get()) {
@@ -267,10 +270,7 @@ class ElectionBehaviourTest {
                 throw new IllegalStateException("too many watches");
             }
         };
-        try (Election one = Election.on(blind)
-                        .name("job")
-                        .ttl(Duration.ofMillis(600))
-                        .join();
+        try (Election one = Election.on(blind).name("job").ttl(SHORT_TTL).join();
                 Election two = candidate("two").join()) {
             Leadership leads = two.lead().get();
             CompletableFuture<Leadership> waiting = one.lead();
@@ -285,11 +285,8 @@ class ElectionBehaviourTest {
         List<Election> elections = new ArrayList<>();
         List<CompletableFuture<Leadership>> leading = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            Election election = Election.on(store)
-                    .name("thousand/" + i)
-                    .ttl(Duration.ofSeconds(5))
-                    .historyLength(0)
-                    .join();
+            Election election =
+                    Election.on(store).name("thousand/" + i).historyLength(0).join();
             elections.add(election);
             leading.add(election.lead());
         }

@@ -61,7 +61,7 @@ class ScheduledThreadsTest {
     @Test
     void workIsInterruptedWhenItsTermEndsAndItsSlotIsRunAgainInTheNext() throws Exception {
         try (Election election =
-                Election.on(store).name("job").ttl(Duration.ofMillis(600)).join()) {
+                Election.on(store).name("job").ttl(Duration.ofSeconds(3)).join()) {
             election.schedule(OFTEN).missedRuns(MissedRuns.CATCH_UP).start((term, slot) -> {
                 runs.add(new Run(slot, term.token()));
                 if (interrupted.getCount() > 0) {

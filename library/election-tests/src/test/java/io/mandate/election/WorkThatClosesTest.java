@@ -39,7 +39,7 @@ class WorkThatClosesTest {
     }
 
     private ElectionBuilder candidate() {
-        return Election.on(store).name("job").ttl(Duration.ofMillis(600)).shutdownHook(false);
+        return Election.on(store).name("job").shutdownHook(false);
     }
 
     private static void end(AutoCloseable closed) throws Exception {
@@ -215,7 +215,6 @@ class WorkThatClosesTest {
             String name, CompletableFuture<PartitionMembership> membership, CompletableFuture<Throwable> thrown) {
         return PartitionedWorkload.of(store, name, 1)
                 .member("only")
-                .ttl(Duration.ofMillis(600))
                 .rebalanceDelay(Duration.ZERO)
                 .join(partition -> {
                     PartitionMembership own = membership.get();
@@ -250,7 +249,6 @@ class WorkThatClosesTest {
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
         own.complete(PartitionedWorkload.of(store, "orders", 1)
                 .member("only")
-                .ttl(Duration.ofMillis(600))
                 .rebalanceDelay(Duration.ZERO)
                 .joinAsync(partition -> {
                     try {

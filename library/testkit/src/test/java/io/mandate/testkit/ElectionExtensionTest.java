@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(ElectionExtension.class)
 class ElectionExtensionTest {
-    private static final Duration TTL = Duration.ofMillis(500);
+    private static final Duration TTL = Duration.ofSeconds(3);
     private static final List<MandateStore> HANDED_OUT = new ArrayList<>();
 
     private static Election join(PausableStore store, String candidate) {

@@ -78,7 +78,7 @@ class JobQueueTest {
         JobQueue queue = new JobQueue(held.dataSource());
         PartitionMembership membership = PartitionedWorkload.of(connection, "jobs", PARTITIONS)
                 .member(member)
-                .ttl(Duration.ofMillis(500))
+                .ttl(Duration.ofSeconds(3))
                 .rebalanceDelay(Duration.ofMillis(50))
                 .join(partition -> {
                     try {

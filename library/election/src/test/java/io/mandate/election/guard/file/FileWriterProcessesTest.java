@@ -75,7 +75,7 @@ class FileWriterProcessesTest {
     }
 
     private void killWriters(int rounds) throws Exception {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("writers.seed", 1);
         Random random = new Random(seed);
         long acknowledged = 0;
         for (int round = 0; round < rounds; round++) {

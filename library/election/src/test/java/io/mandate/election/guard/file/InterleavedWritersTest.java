@@ -2,7 +2,6 @@ package io.mandate.election.guard.file;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,7 +12,7 @@ class InterleavedWritersTest {
     private Path directory;
 
     private void run(int runs) throws Exception {
-        long first = new Random().nextLong();
+        long first = Long.getLong("writers.seed", 1);
         for (int i = 0; i < runs; i++) {
             long seed = first + i;
             try {

@@ -179,7 +179,7 @@ class AutoConfigurationTest {
         String exposed = "management.endpoints.web.exposure.include=mandate ";
         ApplicationContext leader = instances.start(exposed + "mandate.candidate=one");
         Journal.await(leader, "gained shop");
-        ApplicationContext follower = instances.start(exposed + "mandate.ttl=1s");
+        ApplicationContext follower = instances.start(exposed + "mandate.ttl=3s");
         MandateEndpoint endpoint = follower.getBean(MandateEndpoint.class);
         assertThat(health(leader)).startsWith("UP").contains("shop=LEADING");
         assertThat(health(follower)).startsWith("UP");

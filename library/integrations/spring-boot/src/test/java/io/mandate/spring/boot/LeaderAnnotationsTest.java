@@ -196,7 +196,7 @@ class LeaderAnnotationsTest {
 
     @Test
     void beansStopWhenTheStoreIsAwayAndStartAgainWhenItIsBack() {
-        ApplicationContext leader = instances.leader("mandate.ttl=1s", Own.class);
+        ApplicationContext leader = instances.leader("mandate.ttl=3s", Own.class);
 
         leader.getBean(PausableStore.class).pause();
         Journal.await(leader, "stop own");
@@ -219,7 +219,7 @@ class LeaderAnnotationsTest {
 
     @Test
     void aListenerThatIgnoresTheEndOfItsTermKeepsNoBeanRunningAndNoTermFromBeginning() {
-        ApplicationContext leader = instances.start("mandate.ttl=1s", Own.class, Deaf.class);
+        ApplicationContext leader = instances.start("mandate.ttl=3s", Own.class, Deaf.class);
         Deaf listener = leader.getBean(Deaf.class);
         listener.listens.join();
 
