@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-fixtures</artifactId>
     </dependency>
     <dependency>

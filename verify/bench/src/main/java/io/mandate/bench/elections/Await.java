@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** Waits for what other processes do. */
 final class Await {
@@ -15,16 +14,6 @@ final class Await {
     private static final int ATTEMPTS_MAX = 5;
 
     private Await() {}
-
-    static void until(String what, BooleanSupplier condition) {
-        long startNanos = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(SECONDS_MAX)) {
-                throw new IllegalStateException("waited " + SECONDS_MAX + " s in vain for " + what);
-            }
-            Pause.of(Duration.ofMillis(2));
-        }
-    }
 
     /** On a busy machine, the first connection of a JVM can take longer than a store waits. */
     static LeaseStore store(String address) {

@@ -23,9 +23,9 @@ final class Campaigns {
     private static final Duration POLL = Duration.ofMillis(20);
 
     private final Library library;
-    private final ServedStore.Running store;
+    private final StoreKind.Running store;
 
-    Campaigns(Library library, ServedStore.Running store) {
+    Campaigns(Library library, StoreKind.Running store) {
         this.library = library;
         this.store = store;
     }

@@ -32,7 +32,7 @@ final class ElectionsSideBySide implements Callable<Integer> {
     private static final int MANY = 100;
 
     @Parameters(description = "Stores: ${COMPLETION-CANDIDATES}. Default: all.", arity = "0..*")
-    private Set<ServedStore> stores = EnumSet.allOf(ServedStore.class);
+    private Set<StoreKind> stores = EnumSet.allOf(StoreKind.class);
 
     @Option(
             names = "--rounds",
@@ -77,10 +77,13 @@ final class ElectionsSideBySide implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        for (ServedStore store : stores) {
+        for (StoreKind store : stores) {
             Path directory = Files.createTempDirectory(Path.of("target"), "elections-");
-            try (ServedStore.Running running = store.start(directory)) {
+            try (StoreKind.Running running = store.start(directory)) {
                 measure(store, running, directory);
+            } catch (AssertionError waitedInVain) {
+                // Only an exception becomes an exit code, and threads of the clients would keep the JVM alive.
+                throw new IllegalStateException(waitedInVain);
             }
         }
         out.println();
@@ -88,7 +91,7 @@ final class ElectionsSideBySide implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private void measure(ServedStore store, ServedStore.Running running, Path directory) throws Exception {
+    private void measure(StoreKind store, StoreKind.Running running, Path directory) throws Exception {
         Map<Library, Samples> samples = new EnumMap<>(Library.class);
         for (int round = 0; round < rounds; round++) {
             for (Library library : store.libraries()) {
@@ -109,7 +112,7 @@ final class ElectionsSideBySide implements Callable<Integer> {
         }
     }
 
-    private static String row(ServedStore store, Library library, Samples samples) {
+    private static String row(StoreKind store, Library library, Samples samples) {
         Percentiles handOver = percentiles(samples.handOverNanos);
         Percentiles takeOver = percentiles(samples.takeOverNanos);
         return String.format(

@@ -3,6 +3,7 @@ package io.mandate.bench.elections;
 import io.mandate.bench.page.Findings;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.DurablePostgres;
 import io.mandate.verify.process.Pause;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
@@ -49,9 +50,9 @@ final class Endurance {
         ServerBinary daemon = ServerBinary.mandate().behind(List.of("setsid"));
         try (ProcessCluster cluster = ProcessCluster.of(daemon, 3, directory).start();
                 DurablePostgres postgres = new DurablePostgres(directory)) {
-            Future<?> other = threads.submit(() -> new Endurance(findings, ServedStore.POSTGRESQL.title)
+            Future<?> other = threads.submit(() -> new Endurance(findings, StoreKind.POSTGRESQL.title)
                     .run(postgres.address(), duration, threads, postgres::restart));
-            new Endurance(findings, ServedStore.MANDATE.title)
+            new Endurance(findings, StoreKind.MANDATE.title)
                     .run("etcd://" + String.join(",", cluster.endpoints()), duration, threads, abruptly -> {
                         int leader = cluster.awaitLeader();
                         if (abruptly) {
@@ -92,7 +93,7 @@ final class Endurance {
             }
             TimeUnit.NANOSECONDS.sleep(beganNanos + duration.toNanos() - System.nanoTime());
             leaders.forEach(LivingLeader::awaitSettled);
-        } catch (Exception failed) {
+        } catch (Exception | AssertionError failed) {
             failed.printStackTrace();
             findings.note(title + ": the run ended with a failure, which its log has.");
         }

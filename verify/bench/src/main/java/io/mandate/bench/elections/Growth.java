@@ -1,5 +1,7 @@
 package io.mandate.bench.elections;
 
+import static io.mandate.testkit.Eventually.eventually;
+
 import com.google.protobuf.ByteString;
 import io.mandate.bench.harness.Connections;
 import io.mandate.bench.harness.Percentiles;
@@ -48,7 +50,7 @@ final class Growth {
         findings.add(what, "size", size);
         try {
             work.nanos(what + "/warm-up", 10 * size);
-        } catch (Exception cold) {
+        } catch (Exception | AssertionError cold) {
             System.err.println("cold nodes did not finish the warm-up: " + cold);
         }
         try {
@@ -56,7 +58,7 @@ final class Growth {
                 findings.add(what, "few", work.nanos(what + "/few-" + round, size) / 1e6);
                 findings.add(what, "many", work.nanos(what + "/many-" + round, 10 * size) / 1e6);
             }
-        } catch (Exception failed) {
+        } catch (Exception | AssertionError failed) {
             failed.printStackTrace();
             findings.note("The measurement of " + what + " ended with a failure, which its log has.");
         }
@@ -103,7 +105,7 @@ final class Growth {
                             .thenRun(owned::decrementAndGet);
                 })) {
             Await.result(member.joined());
-            Await.until("all partitions", () -> owned.get() == count);
+            eventually("all partitions", () -> owned.get() == count);
             return System.nanoTime() - startNanos;
         }
     }
@@ -136,7 +138,7 @@ final class Growth {
             long[] delays = new long[EVENTS];
             for (int i = 0; i < EVENTS; i++) {
                 long sentNanos = TimedPut.send(connections.of(0), key).sentNanos();
-                Await.until("an event at each watcher", () -> events.compareAndSet(count, 0));
+                eventually("an event at each watcher", () -> events.compareAndSet(count, 0));
                 delays[i] = lastNanos.get() - sentNanos;
             }
             watchers.forEach(Watcher::close);

@@ -1,5 +1,7 @@
 package io.mandate.bench.elections;
 
+import static io.mandate.testkit.Eventually.eventually;
+
 import io.mandate.bench.page.Ending;
 import io.mandate.bench.page.Findings;
 import io.mandate.verify.process.ServerProcess;
@@ -99,7 +101,7 @@ final class Leaderless {
         }
 
         void addSuccessor() throws Exception {
-            Await.until("a term in " + leader.logFile(), () -> leader.logContains(CandidateProcess.LEADS));
+            eventually("a term in " + leader.logFile(), () -> leader.logContains(CandidateProcess.LEADS));
             successor = host.campaign(election, () -> succeededNanos.complete(System.nanoTime()));
             host.awaitCandidates(election, 2);
         }

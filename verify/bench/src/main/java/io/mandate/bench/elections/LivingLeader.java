@@ -1,5 +1,7 @@
 package io.mandate.bench.elections;
 
+import static io.mandate.testkit.Eventually.eventually;
+
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
@@ -69,7 +71,7 @@ final class LivingLeader {
 
     /** Until the store, too, has the leader first and the rival behind it. So no lost term goes uncounted. */
     void awaitSettled() {
-        Await.until(
+        eventually(
                 "a leader with a rival",
                 () -> leads()
                         && Await.result(rival.candidates().exceptionally(failed -> List.of()))

@@ -1,5 +1,7 @@
 package io.mandate.bench.elections;
 
+import static io.mandate.testkit.Eventually.eventually;
+
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.Leadership;
@@ -34,7 +36,7 @@ final class MandateHost implements Host {
     @Override
     public void awaitCandidates(String name, int count) {
         try (Election election = Election.on(store).name(name).ttl(ttl).join()) {
-            Await.until(count + " candidates", () -> {
+            eventually(count + " candidates", () -> {
                 Await.between(20, 40);
                 return Await.result(election.candidates().exceptionally(failed -> List.of()))
                                 .size()

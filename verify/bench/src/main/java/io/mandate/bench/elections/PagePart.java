@@ -89,24 +89,20 @@ final class PagePart {
         switch (part) {
             case "endurance" ->
                 Endurance.measure(findings, Duration.ofMinutes(Long.getLong("mandate.bench.minutes")), directory);
-            case "mandate" -> leaderless(ServedStore.MANDATE, Library.MANDATE, Library.EARLY);
+            case "mandate" -> leaderless(StoreKind.MANDATE, Library.MANDATE, Library.EARLY);
             case "postgresql" ->
                 leaderless(
-                        ServedStore.POSTGRESQL,
-                        Library.MANDATE,
-                        Library.EARLY,
-                        Library.SHEDLOCK,
-                        Library.ADVISORY_LOCK);
-            case "zookeeper" -> leaderless(ServedStore.ZOOKEEPER, Library.CURATOR);
-            case "kubernetes" -> leaderless(ServedStore.KUBERNETES, Library.FABRIC8);
-            case "etcd" -> leaderless(ServedStore.ETCD, Library.JETCD);
+                        StoreKind.POSTGRESQL, Library.MANDATE, Library.EARLY, Library.SHEDLOCK, Library.ADVISORY_LOCK);
+            case "zookeeper" -> leaderless(StoreKind.ZOOKEEPER, Library.CURATOR);
+            case "kubernetes" -> leaderless(StoreKind.KUBERNETES, Library.FABRIC8);
+            case "etcd" -> leaderless(StoreKind.ETCD, Library.JETCD);
             case "run" -> {
-                for (ServedStore store : List.of(ServedStore.MANDATE, ServedStore.POSTGRESQL, ServedStore.ETCD)) {
+                for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {
                     Supervisor.measure(findings, store, smoke ? 1 : 5, directory);
                 }
             }
             case "resets" -> {
-                for (ServedStore store : List.of(ServedStore.MANDATE, ServedStore.POSTGRESQL)) {
+                for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL)) {
                     Resets.measure(findings, store, smoke ? 12 : 200, directory);
                 }
             }
@@ -120,8 +116,8 @@ final class PagePart {
         }
     }
 
-    private void leaderless(ServedStore store, Library... libraries) throws Exception {
-        try (ServedStore.Running running = store.startDurable(directory)) {
+    private void leaderless(StoreKind store, Library... libraries) throws Exception {
+        try (StoreKind.Running running = store.startDurable(directory)) {
             for (Library library : libraries) {
                 int each = smoke ? 1 : 4;
                 int kills = library == Library.EARLY && !smoke ? 40 : each;

@@ -1,15 +1,20 @@
 package io.mandate.bench.elections;
 
+import static io.mandate.testkit.Eventually.eventually;
+
 import io.mandate.bench.page.Findings;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.testkit.LossyProxy;
 import io.mandate.verify.process.Pause;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** Living leaders take turns in having all their connections reset. */
 final class Resets {
@@ -20,16 +25,23 @@ final class Resets {
 
     private Resets() {}
 
-    static void measure(Findings findings, ServedStore store, int resets, Path directory) throws Exception {
-        try (ServedStore.Running running = store.startDurable(directory)) {
-            List<ResettingProxy> proxies =
-                    Stream.generate(ResettingProxy::new).limit(LEADERS).toList();
+    static void measure(Findings findings, StoreKind store, int resets, Path directory) throws Exception {
+        try (StoreKind.Running running = store.startDurable(directory)) {
+            List<List<LossyProxy>> proxies = new ArrayList<>();
             List<LivingLeader> leaders = new ArrayList<>();
             List<LeaseStore> clients = new ArrayList<>();
             AtomicInteger done = new AtomicInteger();
             findings.count(store.title, "deposed leaders", 0);
-            for (ResettingProxy proxy : proxies) {
-                LeaseStore own = Await.store(proxy.before(running.address()));
+            for (int i = 0; i < LEADERS; i++) {
+                List<LossyProxy> toServers = new ArrayList<>();
+                for (int port : running.served().ports()) {
+                    toServers.add(LossyProxy.to(port));
+                }
+                proxies.add(toServers);
+                String hosts = toServers.stream()
+                        .map(proxy -> "127.0.0.1:" + proxy.port())
+                        .collect(Collectors.joining(","));
+                LeaseStore own = Await.store(running.served().addressAt().apply(hosts));
                 LeaseStore rivals = Await.store(running.address());
                 clients.addAll(List.of(own, rivals));
                 leaders.add(new LivingLeader("resets-" + leaders.size(), own, rivals, reason -> {
@@ -41,7 +53,7 @@ final class Resets {
             List<CompletableFuture<Double>> controls = new ArrayList<>();
             for (int i = 0; i < resets + LEADERS; i++) {
                 LivingLeader leader = leaders.get(i % LEADERS);
-                ResettingProxy proxy = proxies.get(i % LEADERS);
+                List<LossyProxy> toServers = proxies.get(i % LEADERS);
                 long startNanos = System.nanoTime();
                 leader.awaitSettled();
                 if (System.nanoTime() - startNanos > GAP.toNanos() / 2) {
@@ -49,11 +61,11 @@ final class Resets {
                     Pause.of(GAP.multipliedBy(LEADERS));
                 }
                 if (i < resets) {
-                    Await.until("a connection to reset", proxy::reset);
+                    eventually("a connection to reset", () -> reset(toServers));
                     done.incrementAndGet();
                 } else {
                     // A lease that is not bound by now would survive any reset, and take its TTL here.
-                    controls.add(leader.replaceBy(proxy::cut));
+                    controls.add(leader.replaceBy(() -> cut(toServers)));
                 }
                 Pause.of(GAP);
             }
@@ -64,6 +76,30 @@ final class Resets {
                     .map(client -> CompletableFuture.runAsync(client::close))
                     .toList()
                     .forEach(Await::result);
+        }
+    }
+
+    /** Resets both sides of all connections, and returns whether there were any. */
+    private static boolean reset(List<LossyProxy> proxies) {
+        boolean any = false;
+        for (LossyProxy proxy : proxies) {
+            proxy.resetConnections(LossyProxy.Side.values());
+            any |= proxy.finishResets();
+        }
+        return any;
+    }
+
+    /** Resets all connections, and refuses new ones. */
+    private static void cut(List<LossyProxy> proxies) {
+        // Otherwise the leader could reach a server again before the last proxy is closed.
+        proxies.forEach(LossyProxy::partition);
+        reset(proxies);
+        for (LossyProxy proxy : proxies) {
+            try {
+                proxy.close();
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.mandate.bench.elections;
 
+import static io.mandate.testkit.Eventually.eventually;
+
 import io.mandate.bench.page.Findings;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.ServerProcess;
@@ -33,8 +35,8 @@ final class Supervisor {
     }
 
     /** Each successor is the next to be stopped or killed, in turn. */
-    static void measure(Findings findings, ServedStore store, int kills, Path directory) throws Exception {
-        try (ServedStore.Running running = store.startDurable(directory);
+    static void measure(Findings findings, StoreKind store, int kills, Path directory) throws Exception {
+        try (StoreKind.Running running = store.startDurable(directory);
                 Host observer = Library.MANDATE.connect(running.address(), LivingLeader.TTL)) {
             Supervisor leader = new Supervisor(running.address(), directory);
             long command = leader.awaitCommand();
@@ -54,7 +56,7 @@ final class Supervisor {
                 } else {
                     handle.destroy();
                 }
-                Await.until("the end of the command", () -> commandLine(old).isEmpty());
+                eventually("the end of the command", () -> commandLine(old).isEmpty());
                 findings.add(
                         store.title, killed ? "killed, gone" : "stopped, gone", (System.nanoTime() - startNanos) / 1e6);
                 command = next.awaitCommand();
@@ -68,7 +70,7 @@ final class Supervisor {
     }
 
     private long awaitCommand() {
-        Await.until(
+        eventually(
                 "the command in " + process.logFile(),
                 () -> RUNS.matcher(process.log()).find());
         return Long.parseLong(
@@ -83,7 +85,7 @@ final class Supervisor {
                 .filter(child -> commandLine(child.pid()).contains("release-when-gone"))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no releaser runs" + process.logTail()));
-        Await.until("an idle releaser", () -> {
+        eventually("an idle releaser", () -> {
             Duration before = releaser.info().totalCpuDuration().orElseThrow();
             Await.between(400, 600);
             return releaser.info()
