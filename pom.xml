@@ -57,6 +57,7 @@
     <module>deploy</module>
     <module>verify/compat/api</module>
     <module>verify/compat/formats</module>
+    <module>verify/compat/programs</module>
     <module>verify/docs/report</module>
     <module>verify/history</module>
     <module>verify/simulation</module>

@@ -1,0 +1,15 @@
+package io.mandate.verify.programs;
+
+import org.springframework.boot.builder.SpringApplicationBuilder;
+
+/** The properties that the Spring Boot applications share. */
+final class Applications {
+    private Applications() {}
+
+    static SpringApplicationBuilder shop(String url, Class<?>... sources) {
+        return new SpringApplicationBuilder(sources)
+                .properties("spring.application.name=shop", "spring.datasource.url=" + url)
+                .properties("spring.main.banner-mode=off")
+                .properties("mandate.ttl=" + Programs.TTL, "mandate.store.timeout=" + Programs.TIMEOUT);
+    }
+}

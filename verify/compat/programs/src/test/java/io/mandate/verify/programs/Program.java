@@ -1,0 +1,135 @@
+package io.mandate.verify.programs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A program with its argument, and what each build must print. README.md has the format of the file.
+ *
+ * @param name that of the file in "expected": the class, and after a dash the argument if there is one
+ * @param lines those of the file, without comments
+ */
+record Program(String name, List<String> lines) {
+    /** The oldest first. */
+    static final List<String> RELEASES = List.of("1230f2af", "771cf597");
+
+    static final String TODAY = "today";
+
+    private static final Pattern DIFFERENCE = Pattern.compile("difference \".+\": today as (\\w+)");
+    private static final Pattern OF_RELEASE = Pattern.compile(" +(\\w+): (.+)");
+    private static final String SETTING = "with ";
+
+    /** A program takes seconds. This limit only ends one that hangs. */
+    private static final long MINUTES_MAX = 3;
+
+    static List<Program> all() throws IOException {
+        List<Program> programs = new ArrayList<>();
+        try (Stream<Path> files = Files.list(Path.of("expected"))) {
+            for (Path file : files.sorted().toList()) {
+                List<String> lines = new ArrayList<>(Files.readAllLines(file));
+                lines.removeIf(line -> line.isBlank() || line.startsWith("#"));
+                programs.add(new Program(file.getFileName().toString().replace(".txt", ""), lines));
+            }
+        }
+        return programs;
+    }
+
+    /** Today's jars, and those of the libraries that the programs use. */
+    static List<String> jars() throws IOException {
+        return List.of(Files.readString(Path.of("target/class-path")).strip().split(File.pathSeparator, -1));
+    }
+
+    String className() {
+        return Programs.class.getPackageName() + "." + name.replaceFirst("-.*", "");
+    }
+
+    /** The oldest release that has the program's API. */
+    String since() {
+        return setting("the API of ").orElse(RELEASES.get(0));
+    }
+
+    /** How many connections the database allows the program; -1 for any number. */
+    int connectionLimit() {
+        return setting("a connection limit of ").map(Integer::parseInt).orElse(-1);
+    }
+
+    private Optional<String> setting(String words) {
+        String prefix = SETTING + words;
+        return lines.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .findFirst();
+    }
+
+    /** Returns the lines that a release, or {@link #TODAY}, must print. */
+    List<String> expectedOf(String build) {
+        List<String> expected = new ArrayList<>();
+        String followed = build;
+        for (String line : lines) {
+            Matcher difference = DIFFERENCE.matcher(line);
+            Matcher ofRelease = OF_RELEASE.matcher(line);
+            if (difference.matches()) {
+                assertThat(difference.group(1)).as(line).isIn(RELEASES);
+                followed = build.equals(TODAY) ? difference.group(1) : build;
+            } else if (ofRelease.matches()) {
+                if (ofRelease.group(1).equals(followed)) {
+                    expected.add(ofRelease.group(2));
+                }
+            } else if (!line.startsWith(SETTING)) {
+                expected.add(line);
+            }
+        }
+        return expected;
+    }
+
+    /** Runs the program as a process, and returns its output, followed by a line with its exit status. */
+    List<String> run(List<String> classPath, String url, Path log) throws IOException, InterruptedException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process process = new ProcessBuilder(
+                        java,
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        String.join(File.pathSeparator, classPath),
+                        className(),
+                        url,
+                        name.replaceFirst("[^-]*-?", ""))
+                .redirectError(log.toFile())
+                .start();
+        // Signals go through the handle, because Process.destroy() also closes the output.
+        ProcessHandle handle = process.toHandle();
+        CompletableFuture.delayedExecutor(MINUTES_MAX, TimeUnit.MINUTES).execute(handle::destroyForcibly);
+        List<String> printed = new ArrayList<>();
+        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                printed.add(line);
+                if (line.equals(Programs.STAYS_ALIVE)) {
+                    handle.destroy();
+                }
+            }
+            printed.add("exit status " + process.waitFor());
+        } finally {
+            handle.destroyForcibly();
+        }
+        return printed;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
