@@ -4,18 +4,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The unpacked distribution of the latest release. */
+/** The unpacked distribution of a release, which verify/servers/install builds from the git history. */
 public record ReleasedBuild(Path home) {
-    private static final String VARIABLE = "RELEASED_MANDATE_HOME";
+    private static final List<String> COMMITS = List.of("1230f2af", "771cf597");
 
+    /** Returns the release in {@code RELEASED_MANDATE_HOME}, for runs that have time for only one. */
     public static ReleasedBuild find() {
-        String home = System.getenv(VARIABLE);
-        if (home == null || !Files.isExecutable(Path.of(home, "mandate"))) {
-            throw new IllegalStateException(VARIABLE + (home == null ? " is not set" : " is '" + home + "'")
-                    + ", and must name the unpacked distribution of the latest release: verify/servers/install"
-                    + " builds it from the git history");
+        return in("RELEASED_MANDATE_HOME", "");
+    }
+
+    /** Returns each release that must work beside the present build, the oldest first. */
+    public static List<ReleasedBuild> all() {
+        return COMMITS.stream().map(commit -> in("RELEASED_BUILDS", commit)).toList();
+    }
+
+    private static ReleasedBuild in(String variable, String subdirectory) {
+        String directory = System.getenv(variable);
+        if (directory == null || !Files.isExecutable(Path.of(directory, subdirectory, "mandate"))) {
+            throw new IllegalStateException(variable + (directory == null ? " is not set" : " is '" + directory + "'")
+                    + ", and must name a directory with the launcher " + Path.of(subdirectory, "mandate")
+                    + " of a release: verify/servers/install builds it from the git history");
         }
-        return new ReleasedBuild(Path.of(home).toAbsolutePath().normalize());
+        return new ReleasedBuild(
+                Path.of(directory, subdirectory).toAbsolutePath().normalize());
     }
 
     public ServerBinary server() {
@@ -25,5 +36,11 @@ public record ReleasedBuild(Path home) {
 
     public Path jars() {
         return home.resolve("lib");
+    }
+
+    /** Returns the name of the distribution's directory, which is the release's commit. */
+    @Override
+    public String toString() {
+        return home.getFileName().toString();
     }
 }

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * A candidate that answers each line of its input with one line. It uses only the API of the latest release, and runs
- * with the jars of either build.
+ * A candidate that answers each line of its input with one line. It uses only the API of the oldest release, and runs
+ * with the jars of any build.
  */
 public final class CommandedCandidate {
     static final String ANSWER = "answer ";

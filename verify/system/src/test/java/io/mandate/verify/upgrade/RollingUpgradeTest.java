@@ -29,13 +29,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A cluster goes from the latest release to the present build, one node after the other. Group 0 has the load of the
- * history checker. In group 1, two candidates take turns.
+ * A cluster goes from a release to the present build, one node after the other. Group 0 has the load of the history
+ * checker. In group 1, two candidates take turns.
  */
 @Tag("servers")
 class RollingUpgradeTest {
@@ -49,10 +50,15 @@ class RollingUpgradeTest {
 
     private volatile boolean upgraded;
 
-    @Test
+    static List<ReleasedBuild> releases() {
+        return ReleasedBuild.all();
+    }
+
+    @ParameterizedTest(name = "from {0}")
+    @MethodSource("releases")
     @Timeout(600)
-    void noAcknowledgedWriteIsLostAndTokensKeepGrowing(@TempDir Path directory) throws Exception {
-        ReleasedBuild released = ReleasedBuild.find();
+    void noAcknowledgedWriteIsLostAndTokensKeepGrowing(ReleasedBuild released, @TempDir Path directory)
+            throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try (ProcessCluster cluster = ProcessCluster.of(
                                 released.server(), 3, directory, "--groups", "2", "--snapshot-count", "200")

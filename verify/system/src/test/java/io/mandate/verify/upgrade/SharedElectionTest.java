@@ -16,24 +16,38 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.h2.Driver;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** The library of the latest release and the present one, each in its own JVM, share an election and its guards. */
+/** The library of a release and the present one, each in its own JVM, share an election and its guards. */
 @Tag("servers")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SharedElectionTest {
-    private final ReleasedBuild released = ReleasedBuild.find();
+    private final List<Candidate> started = new ArrayList<>();
 
     @TempDir
     Path directory;
+
+    static List<ReleasedBuild> releases() {
+        return ReleasedBuild.all();
+    }
+
+    @AfterEach
+    void killCandidates() {
+        started.forEach(Candidate::kill);
+    }
 
     @Test
     void onANode() throws Exception {
@@ -51,14 +65,16 @@ class SharedElectionTest {
         }
     }
 
-    /** The release hands over at its next poll, which can take five TTLs. */
-    @Test
-    void aJobRunsBesideALeaderOfTheReleaseThatLacksItAndThenOnceForEachSlotInBothBuilds() throws Exception {
+    /** 1230f2af hands over at its next poll, which can take five TTLs. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("releases")
+    void aJobRunsBesideALeaderOfTheReleaseThatLacksItAndThenOnceForEachSlotInBothBuilds(ReleasedBuild released)
+            throws Exception {
         try (ProcessCluster cluster =
-                        ProcessCluster.of(TestedServer.mandate(), 1, directory).start();
-                Candidate old = new Candidate("etcd://" + cluster.endpoints().get(0), "jobs", "old", true);
-                Candidate present =
-                        new Candidate("etcd://" + cluster.endpoints().get(0), "jobs", "present", false)) {
+                ProcessCluster.of(TestedServer.mandate(), 1, directory).start()) {
+            String store = "etcd://" + cluster.endpoints().get(0);
+            Candidate old = new Candidate(store, "jobs", "old", released);
+            Candidate present = new Candidate(store, "jobs", "present", null);
             old.ask("work without a job");
             eventually("the release leads", () -> old.ask("candidates"), "[old]"::equals);
             present.ask("start the job");
@@ -89,47 +105,76 @@ class SharedElectionTest {
         eventually("the job runs", () -> candidate.slots().size() > before + 1);
     }
 
+    /**
+     * Each release shares two elections with the present build, and leads first in one of them. The pairs take each
+     * step in turn, so that they wait for their TTLs together, and only one of them computes at a time.
+     */
     private void shareBothWays(String store) throws Exception {
-        for (boolean releasedBegins : List.of(true, false)) {
-            String election = releasedBegins ? "released-begins" : "present-begins";
-            try (Candidate first = new Candidate(store, election, "first", releasedBegins);
-                    Candidate second = new Candidate(store, election, "second", !releasedBegins)) {
-                share(first, second);
-            }
+        List<Pair> pairs = new ArrayList<>();
+        for (ReleasedBuild released : releases()) {
+            pairs.add(new Pair(store, released + "-begins", released, null));
+            pairs.add(new Pair(store, released + "-follows", null, released));
+        }
+        for (Pair pair : pairs) {
+            pair.queueUp();
+        }
+        for (Pair pair : pairs) {
+            pair.second.send("leads within two TTLs");
+        }
+        for (Pair pair : pairs) {
+            assertThat(pair.second.answer())
+                    .as("whether %s leads while the first one renews its lease", pair.second)
+                    .isEqualTo("false");
+        }
+        for (Pair pair : pairs) {
+            pair.handOverAndKill();
+        }
+        for (Pair pair : pairs) {
+            pair.takeOver();
         }
     }
 
-    private static void share(Candidate first, Candidate second) throws IOException {
-        first.ask("campaign");
-        long one = first.token();
-        assertThat(first.ask("operation 1")).isEqualTo("[first, first]");
-        second.ask("campaign");
-        eventually("both are candidates", () -> first.ask("candidates"), "[first, second]"::equals);
-        assertThat(second.ask("leader")).isEqualTo(Long.toString(one));
-        assertThat(second.ask("leads within two TTLs"))
-                .as("while the first one renews its lease")
-                .isEqualTo("false");
+    /** Two candidates of different builds in one election, which has three terms. */
+    private final class Pair {
+        private final Candidate first;
+        private final Candidate second;
+        private long one;
+        private long two;
 
-        first.ask("release");
-        long two = second.token();
-        assertThat(two).isGreaterThan(one);
-        assertThat(second.ask("operation 1")).isEqualTo("[first, first]");
-        assertThat(second.ask("operation 2")).isEqualTo("[second, second]");
-        assertThat(first.ask("write with token 1")).isEqualTo("[refused for " + two + ", refused for " + two + "]");
+        Pair(String store, String election, @Nullable ReleasedBuild ofFirst, @Nullable ReleasedBuild ofSecond)
+                throws IOException, URISyntaxException {
+            first = new Candidate(store, election, "first", ofFirst);
+            second = new Candidate(store, election, "second", ofSecond);
+        }
 
-        first.ask("campaign");
-        eventually(
-                "the history has both terms",
-                () -> second.ask("history"),
-                List.of(two, one).toString()::equals);
-        second.kill();
-        long three = first.token();
-        assertThat(three).isGreaterThan(two);
-        assertThat(first.ask("operation 2")).isEqualTo("[second, second]");
-        eventually(
-                "the history has all terms",
-                () -> first.ask("history"),
-                List.of(three, two, one).toString()::equals);
+        void queueUp() throws IOException {
+            first.ask("campaign");
+            one = first.token();
+            first.expect("operation 1", "[first, first]");
+            second.ask("campaign");
+            first.await("candidates", List.of("first", "second"));
+            second.expect("leader", Long.toString(one));
+        }
+
+        void handOverAndKill() throws IOException {
+            first.ask("release");
+            two = second.token();
+            assertThat(two).as("the token of %s", second).isGreaterThan(one);
+            second.expect("operation 1", "[first, first]");
+            second.expect("operation 2", "[second, second]");
+            first.expect("write with token 1", "[refused for " + two + ", refused for " + two + "]");
+
+            first.ask("campaign");
+            second.await("history", List.of(two, one));
+            second.kill();
+        }
+
+        void takeOver() throws IOException {
+            long three = first.token();
+            assertThat(three).as("the token of %s", first).isGreaterThan(two);
+            first.expect("operation 2", "[second, second]");
+            first.await("history", List.of(three, two, one));
+        }
     }
 
     private static String locationOf(Class<?> type) throws URISyntaxException {
@@ -137,16 +182,17 @@ class SharedElectionTest {
                 .toString();
     }
 
-    /** A process of {@link CommandedCandidate}. */
-    private final class Candidate implements AutoCloseable {
+    /** A process of {@link CommandedCandidate}, with the jars of a release, or with the present ones for null. */
+    private final class Candidate {
+        private final String description;
         private final Path log;
         private final Process process;
         private final PrintWriter commands;
         private final BufferedReader answers;
 
-        Candidate(String store, String election, String name, boolean ofRelease)
+        Candidate(String store, String election, String name, @Nullable ReleasedBuild released)
                 throws IOException, URISyntaxException {
-            String classPath = ofRelease
+            String classPath = released != null
                     ? String.join(
                             File.pathSeparator,
                             released.jars() + File.separator + "*",
@@ -154,6 +200,7 @@ class SharedElectionTest {
                             locationOf(PGSimpleDataSource.class),
                             locationOf(Driver.class))
                     : System.getProperty("java.class.path");
+            description = name + " in election " + election;
             log = directory.resolve(election + "-" + name + ".log");
             process = new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")
@@ -169,22 +216,41 @@ class SharedElectionTest {
                             directory.resolve(election).toString())
                     .redirectError(log.toFile())
                     .start();
+            started.add(this);
             commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
             answers = process.inputReader(StandardCharsets.UTF_8);
-            assertThat(Path.of(ask("library")).startsWith(released.jars().toRealPath()))
-                    .as("runs the release")
-                    .isEqualTo(ofRelease);
+            Path library = Path.of(ask("library"));
+            for (ReleasedBuild release : releases()) {
+                assertThat(library.startsWith(release.jars().toRealPath()))
+                        .as("whether %s runs %s", description, release)
+                        .isEqualTo(release.equals(released));
+            }
         }
 
         String ask(String command) throws IOException {
+            send(command);
+            return answer();
+        }
+
+        void expect(String command, String answer) throws IOException {
+            assertThat(ask(command)).as("%s: %s", this, command).isEqualTo(answer);
+        }
+
+        void await(String command, List<?> answer) {
+            eventually(this + ": " + command + " is " + answer, () -> ask(command), answer.toString()::equals);
+        }
+
+        void send(String command) {
             commands.println(command);
+        }
+
+        String answer() throws IOException {
             for (String line = answers.readLine(); line != null; line = answers.readLine()) {
                 if (line.startsWith(CommandedCandidate.ANSWER)) {
                     return line.substring(CommandedCandidate.ANSWER.length());
                 }
             }
-            throw new IOException(
-                    "the candidate has ended without answering '" + command + "':\n" + Files.readString(log));
+            throw new IOException(this + " has ended without an answer:\n" + Files.readString(log));
         }
 
         List<Long> slots() throws IOException {
@@ -204,8 +270,8 @@ class SharedElectionTest {
         }
 
         @Override
-        public void close() {
-            kill();
+        public String toString() {
+            return description;
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The latest release and the present build, running beside each other. */
+/** A release and the present build, running beside each other. */
 @NullMarked
 package io.mandate.verify.upgrade;
 
