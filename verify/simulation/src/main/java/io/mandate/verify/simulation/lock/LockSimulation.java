@@ -92,7 +92,11 @@ public final class LockSimulation {
         this.trace.event("store", "%s leases, wall clocks off by up to %d ms", ofStore ? "has" : "has no", skewMillis);
     }
 
-    /** @param takenFromTheDead visitors that had to get the true answer although a dead process had a key */
+    /**
+     * The result of a run.
+     *
+     * @param takenFromTheDead visitors that had to get the true answer although a dead process had a key
+     */
     public record Result(Outcome outcome, int takenFromTheDead) {
         @Nullable
         String violation() {

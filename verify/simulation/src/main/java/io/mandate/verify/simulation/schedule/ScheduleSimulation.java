@@ -125,7 +125,11 @@ public final class ScheduleSimulation {
         this.operator = join(process("operator"), 0).jobs();
     }
 
-    /** @param turns how often an instance asked for a turn, at most once in a minute for each job */
+    /**
+     * The result of a run.
+     *
+     * @param turns how often an instance asked for a turn, at most once in a minute for each job
+     */
     public record Result(Outcome outcome, int runs, int skips, int turns) {
         @Nullable
         String violation() {

@@ -25,6 +25,8 @@ public abstract class InterceptedStore extends ForwardingStore {
     }
 
     /**
+     * Describes an intercepted request.
+     *
      * @param key the first key or prefix; empty if the request is about a lease
      * @param keys how many there are in the batch; 1 if it is none
      */
@@ -34,7 +36,11 @@ public abstract class InterceptedStore extends ForwardingStore {
         super(inner);
     }
 
-    /** @param send passes the request on */
+    /**
+     * Handles a request on its way to the other store.
+     *
+     * @param send passes the request on
+     */
     protected abstract <A> CompletionStage<A> intercept(Request request, Supplier<CompletionStage<A>> send);
 
     private static Request batch(Operation operation, List<String> keys) {

@@ -21,7 +21,11 @@ public final class Trace {
         this.output = output;
     }
 
-    /** @param subject what the event happens to: a process, the store */
+    /**
+     * Prints an event with its virtual time.
+     *
+     * @param subject what the event happens to: a process, the store
+     */
     public void event(Object subject, String format, Object... arguments) {
         if (output != OFF) {
             String event = String.format(Locale.ROOT, format, arguments);

@@ -66,7 +66,11 @@ public final class Violations {
                 .collect(Collectors.joining(", ", thrown + " at ", cause == null ? "" : "; from " + describe(cause)));
     }
 
-    /** @param what begins with the name of the invariant and a colon */
+    /**
+     * Records a violation.
+     *
+     * @param what begins with the name of the invariant and a colon
+     */
     public void add(String what) {
         trace.event("all", "VIOLATED %s", what);
         firstByInvariant.putIfAbsent(
