@@ -64,6 +64,16 @@
       <artifactId>mandate-store-zookeeper</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-store-consul</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-store-azure-blob</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer</artifactId>
       <version>${jazzer.version}</version>
