@@ -31,6 +31,18 @@
       <groupId>io.mandate</groupId>
       <artifactId>mandate-micrometer</artifactId>
     </dependency>
+    <!-- For LocalCluster, which needs nothing beyond the above. -->
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-verify-formats</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Of these only the class files are read: their dependencies clash with those of the node. -->
     <dependency>
       <groupId>io.mandate</groupId>

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.formats.files.FileTrees;
 import io.mandate.formats.node.ClusterFixture;
 import io.mandate.formats.node.EtcdClient;
-import io.mandate.formats.node.LocalCluster;
+import io.mandate.formats.node.FixtureNodes;
 import io.mandate.formats.node.NodeContent;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,10 +27,10 @@ class DataDirectoryTest {
     @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
     void everyNodeOfAClusterHasAllThatWasWritten(Release release) throws IOException {
         FileTrees.unzip(release.fixture("node/cluster.zip"), directory);
-        try (LocalCluster cluster = new LocalCluster(directory)) {
-            cluster.start(LocalCluster.VOTERS, ClusterFixture.NO_SNAPSHOTS);
+        try (FixtureNodes cluster = new FixtureNodes(directory)) {
+            cluster.start(FixtureNodes.VOTERS, ClusterFixture.NO_SNAPSHOTS);
 
-            for (String name : LocalCluster.VOTERS) {
+            for (String name : FixtureNodes.VOTERS) {
                 EtcdClient root = cluster.client(name).as("root");
                 assertThat(NodeContent.data(root)).as(name).isEqualTo(release.lines("node/data.txt"));
                 assertThat(NodeContent.members(root)).as(name).isEqualTo(release.lines("node/members.txt"));
@@ -50,7 +50,7 @@ class DataDirectoryTest {
     @ParameterizedTest
     @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
     void aBackupIsRestoredWhole(Release release) throws IOException {
-        try (LocalCluster cluster = new LocalCluster(directory)) {
+        try (FixtureNodes cluster = new FixtureNodes(directory)) {
             cluster.restore(release.fixture("node/backup"));
             assertRestored(cluster, release);
         }
@@ -60,12 +60,12 @@ class DataDirectoryTest {
     @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
     void aDirectoryThatTheReleaseHasRestoredStarts(Release release) throws IOException {
         FileTrees.unzip(release.fixture("node/restored.zip"), directory);
-        try (LocalCluster cluster = new LocalCluster(directory)) {
+        try (FixtureNodes cluster = new FixtureNodes(directory)) {
             assertRestored(cluster, release);
         }
     }
 
-    private static void assertRestored(LocalCluster cluster, Release release) throws IOException {
+    private static void assertRestored(FixtureNodes cluster, Release release) throws IOException {
         cluster.startRestored();
         assertThat(NodeContent.data(cluster.client("a").as("root"))).isEqualTo(release.lines("node/data.txt"));
         assertGoesOn(cluster.client("a"));

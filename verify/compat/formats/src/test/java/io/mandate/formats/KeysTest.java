@@ -21,8 +21,9 @@ import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.formats.library.GuardedLedger;
 import io.mandate.formats.library.KeysFixture;
 import io.mandate.formats.library.Terms;
+import io.mandate.formats.node.EtcdClient;
 import io.mandate.formats.node.KeyDump;
-import io.mandate.formats.node.SingleNode;
+import io.mandate.formats.node.LocalCluster;
 import io.mandate.shedlock.FencedLock;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.store.etcd.EtcdStore;
@@ -48,25 +49,27 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class KeysTest {
     private final ElectionRuntime runtime = ElectionRuntime.create();
-    private SingleNode node;
+    private LocalCluster cluster;
+    private EtcdClient client;
     private EtcdStore store;
     private List<KeyDump.Key> keys = List.of();
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        node = new SingleNode(directory);
-        store = node.store();
+        cluster = LocalCluster.ofOne(directory);
+        client = cluster.client(LocalCluster.ONLY);
+        store = cluster.store(LocalCluster.ONLY);
     }
 
     @AfterEach
     void stop() {
         runtime.close();
-        node.close();
+        cluster.close();
     }
 
     private void load(Release release) throws IOException {
         keys = KeyDump.read(release.fixture("keys/keys.jsonl"));
-        KeyDump.load(keys, node.client());
+        KeyDump.load(keys, client);
     }
 
     private KeyDump.Key key(String name) {
@@ -78,7 +81,7 @@ class KeysTest {
                 .mapToLong(KeyDump.Key::lease)
                 .filter(lease -> lease != 0)
                 .distinct()
-                .forEach(node.client()::revoke);
+                .forEach(client::revoke);
     }
 
     private Election candidate(String election) {

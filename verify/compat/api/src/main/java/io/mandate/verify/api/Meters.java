@@ -2,14 +2,20 @@ package io.mandate.verify.api;
 
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
+import io.mandate.formats.node.LocalCluster;
 import io.mandate.micrometer.ElectionMetrics;
+import io.mandate.server.backup.BackupSchedule;
+import io.mandate.server.tls.TlsOptions;
+import io.mandate.testkit.Eventually;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -40,17 +46,32 @@ final class Meters {
     static Offers of(Path scratch) throws Exception {
         Offers offers = new Offers();
         addLibrary(offers);
-        try (TwoNodes cluster = TwoNodes.start(scratch)) {
+        try (LocalCluster cluster = startNodes(scratch)) {
+            Http first = new Http(cluster.clientUrl("a"));
+            Http second = new Http(cluster.clientUrl("b"));
+            Callable<String> metrics =
+                    () -> first.get(NODE).body() + second.get(NODE).body();
             // Some meters appear with their first event.
-            cluster.get("/readyz");
-            cluster.post("/v3/kv/put", "{\"key\": \"YQ==\"}");
-            await(() -> cluster.metrics().contains(OF_HEARTBEATS));
-            cluster.metrics().lines().forEach(line -> addLine(offers, line));
+            first.get("/readyz");
+            first.post("/v3/kv/put", "{\"key\": \"YQ==\"}");
+            await(() -> metrics.call().contains(OF_HEARTBEATS));
+            metrics.call().lines().forEach(line -> addLine(offers, line));
         }
         if (!System.getProperty("os.name").equals("Linux")) {
             OF_LINUX.forEach(name -> offers.add(NODE, name, "gauge"));
         }
         return offers;
+    }
+
+    /** The cluster has all that has meters of its own: a peer, a certificate and scheduled backups. */
+    private static LocalCluster startNodes(Path scratch) throws IOException {
+        return LocalCluster.of(
+                List.of("a", "b"),
+                scratch,
+                "https",
+                (name, options) -> options.peerTls(new TlsOptions(null, null, null, TlsOptions.PROTOCOLS, List.of()))
+                        .backups(new BackupSchedule(
+                                scratch.resolve("backups-" + name), Duration.ofDays(1), 1, Duration.ZERO)));
     }
 
     private static void addLine(Offers offers, String line) {
@@ -97,7 +118,7 @@ final class Meters {
 
     /** Gives up silently: the comparison then names the meter that is missing. */
     private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TwoNodes.TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + Eventually.LIMIT.toNanos();
         while (!condition.call() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(POLL_NANOS);
         }

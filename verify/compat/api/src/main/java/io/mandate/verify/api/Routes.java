@@ -15,8 +15,10 @@ import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.election.ElectionGrpc;
 import io.mandate.etcdapi.election.LeaderRequest;
 import io.mandate.etcdapi.lock.LockRequest;
+import io.mandate.formats.node.LocalCluster;
 import io.mandate.server.http.gateway.GatewayPaths;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,19 +63,20 @@ final class Routes {
 
     static Offers of(Build build, Path scratch) throws Exception {
         Offers offers = new Offers();
-        try (TwoNodes cluster = TwoNodes.start(scratch)) {
-            addPages(offers, cluster);
-            addGateway(offers, cluster);
+        try (LocalCluster cluster = LocalCluster.ofOne(scratch)) {
+            Http http = new Http(cluster.clientUrl(LocalCluster.ONLY));
+            addPages(offers, http);
+            addGateway(offers, http);
             // The key e/1 gives the election a leader to observe.
-            cluster.post("/v3/kv/put", "{\"key\": \"ZS8x\"}");
-            addMethods(offers, build, cluster);
+            http.post("/v3/kv/put", "{\"key\": \"ZS8x\"}");
+            addMethods(offers, build, http.node());
         }
         return offers;
     }
 
-    private static void addPages(Offers offers, TwoNodes cluster) throws IOException, InterruptedException {
+    private static void addPages(Offers offers, Http http) throws IOException, InterruptedException {
         for (String page : PAGES) {
-            HttpResponse<String> response = cluster.get(page);
+            HttpResponse<String> response = http.get(page);
             // A check that fails is answered with 503, and is served all the same.
             if (response.statusCode() == 200 || response.statusCode() == 503) {
                 String type = response.headers().firstValue("Content-Type").orElse("");
@@ -83,10 +86,10 @@ final class Routes {
     }
 
     /** A path that exists refuses a malformed body with 400, and does nothing. */
-    private static void addGateway(Offers offers, TwoNodes cluster) throws IOException, InterruptedException {
+    private static void addGateway(Offers offers, Http http) throws IOException, InterruptedException {
         for (Map.Entry<String, MethodDescriptor<?, ?>> route : GatewayPaths.METHODS.entrySet()) {
             for (String prefix : PREFIXES) {
-                if (cluster.post(prefix + route.getKey(), "{").statusCode() == 400) {
+                if (http.post(prefix + route.getKey(), "{").statusCode() == 400) {
                     offers.add(
                             "HTTP POST",
                             route.getKey(),
@@ -97,8 +100,8 @@ final class Routes {
         }
     }
 
-    private static void addMethods(Offers offers, Build build, TwoNodes cluster) throws Exception {
-        ManagedChannel channel = ManagedChannelBuilder.forAddress("127.0.0.1", cluster.port())
+    private static void addMethods(Offers offers, Build build, URI node) throws Exception {
+        ManagedChannel channel = ManagedChannelBuilder.forAddress(node.getHost(), node.getPort())
                 .usePlaintext()
                 .build();
         try {
@@ -128,7 +131,7 @@ final class Routes {
                 : marshaller.getMessageClass().cast(special);
         CompletableFuture<Status> status = new CompletableFuture<>();
         ClientCall<Q, A> call = channel.newCall(
-                method, CallOptions.DEFAULT.withDeadlineAfter(TwoNodes.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+                method, CallOptions.DEFAULT.withDeadlineAfter(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         call.start(
                 new ClientCall.Listener<>() {
                     @Override

@@ -2,6 +2,7 @@ package io.mandate.verify.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.formats.node.LocalCluster;
 import io.mandate.testkit.ElectionExtension;
 import io.mandate.testkit.MandateStore;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +35,7 @@ class EarlierExamplesTest {
     private static final Path EXAMPLES = Path.of("examples", "5c16062");
 
     private static URLClassLoader compiled;
-    private static TwoNodes cluster;
+    private static LocalCluster cluster;
 
     static List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(EXAMPLES)) {
@@ -61,7 +62,7 @@ class EarlierExamplesTest {
                 .as("An example of 5c16062 needs its deprecated forward:%n%s", errors.toString(StandardCharsets.UTF_8))
                 .isZero();
         compiled = new URLClassLoader(new URL[] {directory.toUri().toURL()}, Example.class.getClassLoader());
-        cluster = TwoNodes.start(directory);
+        cluster = LocalCluster.ofOne(directory);
     }
 
     /** Fills in what a reader would: addresses, a directory, and the ellipses. */
@@ -96,6 +97,6 @@ class EarlierExamplesTest {
                 .asSubclass(Example.class)
                 .getConstructor()
                 .newInstance();
-        example.runIn(stores, directory, "http://127.0.0.1:" + cluster.port());
+        example.runIn(stores, directory, cluster.clientUrl(LocalCluster.ONLY).toString());
     }
 }

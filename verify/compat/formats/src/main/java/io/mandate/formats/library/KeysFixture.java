@@ -15,8 +15,9 @@ import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.election.partition.WorkloadState;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.formats.node.EtcdClient;
 import io.mandate.formats.node.KeyDump;
-import io.mandate.formats.node.SingleNode;
+import io.mandate.formats.node.LocalCluster;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.store.etcd.EtcdStore;
 import io.mandate.store.etcd.StoreGuard;
@@ -43,9 +44,10 @@ public final class KeysFixture {
     private KeysFixture() {}
 
     public static void write(Path target, Path scratch) throws Exception {
-        try (SingleNode node = new SingleNode(scratch);
+        try (LocalCluster cluster = LocalCluster.ofOne(scratch);
                 ElectionRuntime runtime = ElectionRuntime.create()) {
-            EtcdStore store = node.store();
+            EtcdStore store = cluster.store(LocalCluster.ONLY);
+            EtcdClient client = cluster.client(LocalCluster.ONLY);
             writeElection(store, runtime);
             writeSlots(store, runtime);
             writeWorkload(
@@ -56,10 +58,10 @@ public final class KeysFixture {
 
             // Histories are written in the background.
             eventually("the store is at rest", () -> {
-                long before = node.client().all().getHeader().getRevision();
+                long before = client.all().getHeader().getRevision();
                 Files.write(target.resolve("expected.txt"), describe(store));
-                KeyDump.save(node.client(), target.resolve("keys.jsonl"));
-                return node.client().all().getHeader().getRevision() == before;
+                KeyDump.save(client, target.resolve("keys.jsonl"));
+                return client.all().getHeader().getRevision() == before;
             });
         }
     }

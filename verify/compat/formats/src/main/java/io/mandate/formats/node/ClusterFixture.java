@@ -69,8 +69,8 @@ public final class ClusterFixture {
 
     public static void write(Path target, Path scratch) throws IOException {
         Path directories = scratch.resolve("cluster");
-        try (LocalCluster cluster = new LocalCluster(directories)) {
-            cluster.start(LocalCluster.FOUNDERS, SNAPSHOT_COUNT);
+        try (FixtureNodes cluster = new FixtureNodes(directories)) {
+            cluster.start(FixtureNodes.FOUNDERS, SNAPSHOT_COUNT);
             firstRound(cluster, directories);
             cluster.stopAll();
             List<Path> snapshots = snapshots(directories);
@@ -89,13 +89,13 @@ public final class ClusterFixture {
         FileTrees.delete(directories.resolve("c"));
         FileTrees.zip(directories, target.resolve("cluster.zip"));
 
-        try (LocalCluster restored = new LocalCluster(scratch.resolve("restored"))) {
+        try (FixtureNodes restored = new FixtureNodes(scratch.resolve("restored"))) {
             restored.restore(target.resolve("backup"));
         }
         FileTrees.zip(scratch.resolve("restored"), target.resolve("restored.zip"));
     }
 
-    private static void firstRound(LocalCluster cluster, Path directories) throws IOException {
+    private static void firstRound(FixtureNodes cluster, Path directories) throws IOException {
         addMember(cluster.client("a"), "d", false);
         cluster.start(List.of("d"), SNAPSHOT_COUNT);
 
@@ -104,7 +104,7 @@ public final class ClusterFixture {
         auth.authEnable(AuthEnableRequest.getDefaultInstance());
         writeUsers(cluster.client("a").as("root").auth(), 1);
         EtcdClient root = cluster.client("a").as("root");
-        for (int group = 0; group < LocalCluster.GROUPS; group++) {
+        for (int group = 0; group < FixtureNodes.GROUPS; group++) {
             writeKeys(root.inGroup(group), 1);
         }
         raiseAlarm(root.inGroup(2));
@@ -114,7 +114,7 @@ public final class ClusterFixture {
         awaitNewSnapshots(root, directories);
     }
 
-    private static EtcdClient secondRound(LocalCluster cluster) {
+    private static EtcdClient secondRound(FixtureNodes cluster) {
         writeUsers(cluster.client("a").as("root").auth(), 2);
         EtcdClient root = cluster.client("a").as("root");
         long removed = root.cluster().memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
@@ -125,7 +125,7 @@ public final class ClusterFixture {
         whenHealthy(() -> root.cluster()
                 .memberRemove(MemberRemoveRequest.newBuilder().setID(removed).build()));
         cluster.stop("c");
-        addMember(root, LocalCluster.LEARNER, true);
+        addMember(root, FixtureNodes.LEARNER, true);
         writeKeys(root, 2);
         writeKeys(root.inGroup(1), 2);
         raiseAlarm(root.inGroup(1));
@@ -289,7 +289,7 @@ public final class ClusterFixture {
     private static void addMember(EtcdClient client, String name, boolean learner) {
         whenHealthy(() -> client.cluster()
                 .memberAdd(MemberAddRequest.newBuilder()
-                        .addPeerURLs(LocalCluster.peerUrl(name).toString())
+                        .addPeerURLs(FixtureNodes.peerUrl(name).toString())
                         .setIsLearner(learner)
                         .build()));
     }
@@ -312,7 +312,7 @@ public final class ClusterFixture {
     private static void awaitNewSnapshots(EtcdClient root, Path directories) throws IOException {
         List<Path> before = snapshots(directories);
         eventually("every group of every node has a new snapshot", () -> {
-            for (int group = 0; group < LocalCluster.GROUPS; group++) {
+            for (int group = 0; group < FixtureNodes.GROUPS; group++) {
                 root.inGroup(group).delete("nothing".repeat(20));
             }
             return snapshots(directories).stream()
@@ -320,7 +320,7 @@ public final class ClusterFixture {
                             .map(Path::getParent)
                             .distinct()
                             .count()
-                    == 4L * LocalCluster.GROUPS;
+                    == 4L * FixtureNodes.GROUPS;
         });
     }
 

@@ -1,188 +1,130 @@
 package io.mandate.formats.node;
 
-import static io.mandate.testkit.Eventually.eventually;
-
 import io.grpc.ManagedChannel;
-import io.mandate.keyspace.api.Recovery;
-import io.mandate.server.InitialCluster;
+import io.mandate.server.FreePorts;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
-import io.mandate.server.auth.AuthOptions;
-import io.mandate.server.backup.BackupFile;
-import io.mandate.server.backup.Restore;
-import io.mandate.server.raft.RaftSettings;
-import java.io.DataInputStream;
+import io.mandate.store.etcd.EtcdOptions;
+import io.mandate.store.etcd.EtcdStore;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HexFormat;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
- * The nodes of the fixtures' cluster, in this JVM. A data directory has the peer URLs of all members, so their ports
- * are fixed. They lie below the ranges from which other tests pick theirs.
- *
- * <p>This object listens on the peer port of each member that does not run, so that no node calls another program. A
- * second build on the same machine waits for these ports.
+ * Nodes in this JVM, and clients of them. It uses only what every release since 1230f2af offers, because it also runs
+ * on their jars.
  */
 public final class LocalCluster implements AutoCloseable {
-    public static final int GROUPS = 3;
+    /** Only a fault takes so long. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    /** The members that vote in the fixture: {@code c} has been removed, and {@code d} has joined later. */
-    public static final List<String> VOTERS = List.of("a", "b", "d");
+    /** The name of the node of {@link #ofOne}. */
+    public static final String ONLY = "only";
 
-    /** A member that was added and has never started. */
-    public static final String LEARNER = "e";
+    private record Member(Node node, URI clientUrl) {}
 
-    static final List<String> FOUNDERS = List.of("a", "b", "c");
+    private final Map<String, Member> members = new TreeMap<>();
+    private final Deque<Runnable> clientClosings = new ArrayDeque<>();
 
-    private static final String NAMES = "eabcd";
-    private static final int FIRST_PORT = 11_380;
-    private static final String TOKEN = "fixture";
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    LocalCluster() {}
 
-    private final Path directory;
-    private final Map<String, ServerSocket> vacant = new TreeMap<>();
-    private final Map<String, Node> nodes = new TreeMap<>();
-    private final List<ManagedChannel> channels = new ArrayList<>();
-
-    /** Each node has its data directory below {@code directory}, under its name. */
-    public LocalCluster(Path directory) {
-        this.directory = directory;
-        NAMES.chars().mapToObj(Character::toString).forEach(this::occupy);
+    /** Starts one empty node on free ports, and waits until it serves. */
+    public static LocalCluster ofOne(Path directory) throws IOException {
+        return of(List.of(ONLY), directory, "http", (name, options) -> {});
     }
 
-    private void occupy(String name) {
-        eventually("port " + peerUrl(name).getPort() + " is free", TIMEOUT, () -> tryToOccupy(name), bound -> bound);
-    }
-
-    private boolean tryToOccupy(String name) throws IOException {
+    /**
+     * Starts a new cluster on free ports, and waits until it serves.
+     *
+     * @param settings adds to the options of the node with the given name
+     */
+    public static LocalCluster of(
+            List<String> names, Path directory, String peerScheme, BiConsumer<String, NodeOptions.Builder> settings)
+            throws IOException {
+        Deque<Integer> ports = new ArrayDeque<>(FreePorts.find(2 * names.size()));
+        Map<String, URI> peers = new TreeMap<>();
+        names.forEach(name -> peers.put(name, url(peerScheme, ports.remove())));
+        LocalCluster cluster = new LocalCluster();
         try {
-            vacant.put(
-                    name,
-                    new ServerSocket(
-                            peerUrl(name).getPort(),
-                            0,
-                            InetAddress.getByName(peerUrl(name).getHost())));
-            return true;
-        } catch (BindException taken) {
-            return false;
+            for (Map.Entry<String, URI> peer : peers.entrySet()) {
+                NodeOptions.Builder options = NodeOptions.builder(peer.getKey(), directory.resolve(peer.getKey()))
+                        .listenClientUrls(List.of(url("http", ports.remove())))
+                        .listenPeerUrl(peer.getValue())
+                        .initialCluster(peers);
+                settings.accept(peer.getKey(), options);
+                cluster.start(options.build());
+            }
+            cluster.awaitReady();
+            return cluster;
+        } catch (IOException | RuntimeException failure) {
+            cluster.close();
+            throw failure;
         }
     }
 
-    public static URI peerUrl(String name) {
-        return url(2 * NAMES.indexOf(name));
+    static URI url(String scheme, int port) {
+        return URI.create(scheme + "://127.0.0.1:" + port);
     }
 
-    private static URI url(int number) {
-        return URI.create("http://127.0.0.1:" + (FIRST_PORT + number));
+    void start(NodeOptions options) throws IOException {
+        members.put(
+                options.name(),
+                new Member(Node.start(options), options.listenClientUrls().get(0)));
     }
 
-    /** Starts nodes of the fixtures' cluster, and waits until they serve. */
-    public void start(List<String> names, long snapshotCount) throws IOException {
-        for (String name : names) {
-            Map<String, URI> initial = new TreeMap<>();
-            FOUNDERS.forEach(founder -> initial.put(founder, peerUrl(founder)));
-            initial.put(name, peerUrl(name));
-            launch(name, initial, !FOUNDERS.contains(name), snapshotCount);
+    void awaitReady() {
+        for (Member member : members.values()) {
+            member.node()
+                    .ready()
+                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
         }
-        awaitReady();
     }
 
-    /** Starts the cluster of one that {@link #restore} has made. */
-    public void startRestored() throws IOException {
-        launch("a", Map.of("a", peerUrl("a")), false, RaftSettings.DEFAULT.snapshotCount());
-        awaitReady();
+    /** The names of the nodes that run. */
+    public List<String> names() {
+        return List.copyOf(members.keySet());
     }
 
-    /** Makes the data directory of a cluster of one, with the revisions and the leases of the backup. */
-    public void restore(Path backup) throws IOException {
-        Restore.fromBackup(
-                BackupFile.open(backup),
-                new Recovery(0, false, true),
-                new InitialCluster("a", Map.of("a", peerUrl("a")), TOKEN).stopped(directory.resolve("a"), GROUPS),
-                bytes -> {});
+    public URI clientUrl(String name) {
+        return member(name).clientUrl();
     }
 
-    private void launch(String name, Map<String, URI> initial, boolean joins, long snapshotCount) throws IOException {
-        RaftSettings raft = RaftSettings.DEFAULT;
-        NodeOptions options = NodeOptions.builder(name, directory.resolve(name))
-                .listenClientUrls(List.of(url(2 * NAMES.indexOf(name) + 1)))
-                .listenPeerUrl(peerUrl(name))
-                .initialCluster(initial)
-                .joinExisting(joins)
-                .clusterToken(TOKEN)
-                .raft(new RaftSettings(
-                        GROUPS,
-                        raft.heartbeatMillis(),
-                        raft.electionTimeoutMillis(),
-                        snapshotCount,
-                        raft.requestBytesMax()))
-                .auth(new AuthOptions(AuthOptions.TOKEN_TTL_MAX, null, AuthOptions.BCRYPT_COST_MIN, false, null))
-                .build();
-        Objects.requireNonNull(vacant.remove(name)).close();
-        nodes.put(name, Node.start(options));
-    }
-
-    private void awaitReady() {
-        nodes.values()
-                .forEach(node -> node.ready()
-                        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                        .join());
-    }
-
+    /** A new client of group 0, which is closed with this cluster. */
     public EtcdClient client(String name) {
-        ManagedChannel channel =
-                Objects.requireNonNull(nodes.get(name)).inProcess().channel();
-        channels.add(channel);
+        ManagedChannel channel = member(name).node().inProcess().channel();
+        clientClosings.push(channel::shutdownNow);
         return new EtcdClient(channel, 0, "");
     }
 
-    /** The first frame that a node sends to the learner, in hexadecimal and without its length. */
-    public String helloOf(String name) throws IOException {
-        ServerSocket learner = Objects.requireNonNull(vacant.get(LEARNER));
-        learner.setSoTimeout((int) TIMEOUT.toMillis());
-        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() - endNanos < 0) {
-            try (Socket call = learner.accept()) {
-                call.setSoTimeout((int) TIMEOUT.toMillis());
-                DataInputStream in = new DataInputStream(call.getInputStream());
-                byte[] frame = in.readNBytes(in.readInt());
-                if (new String(frame, StandardCharsets.ISO_8859_1)
-                        .contains(peerUrl(name).toString())) {
-                    return HexFormat.of().formatHex(frame);
-                }
-            }
-        }
-        throw new IOException("no hello with the peer URL of " + name + " came within " + TIMEOUT);
+    /** A new store on group 0, which is closed with this cluster. */
+    public EtcdStore store(String name) {
+        EtcdStore store = EtcdStore.connect(
+                EtcdOptions.of(List.of(clientUrl(name).getAuthority())).withRequestTimeout(Duration.ofSeconds(30)));
+        clientClosings.push(store::close);
+        return store;
     }
 
-    public void stop(String name) {
-        Objects.requireNonNull(nodes.remove(name)).close();
-        occupy(name);
+    private Member member(String name) {
+        return Objects.requireNonNull(members.get(name), name);
     }
 
-    public void stopAll() {
-        List.copyOf(nodes.keySet()).forEach(this::stop);
+    void stop(String name) {
+        Objects.requireNonNull(members.remove(name), name).node().close();
     }
 
     @Override
-    public void close() throws IOException {
-        channels.forEach(ManagedChannel::shutdownNow);
-        stopAll();
-        for (ServerSocket socket : vacant.values()) {
-            socket.close();
-        }
+    public void close() {
+        clientClosings.forEach(Runnable::run);
+        names().forEach(this::stop);
     }
 }

@@ -43,7 +43,7 @@ public final class NodeContent {
     /** The users and the roles; and of each group its revision, hash, keys, leases and history. */
     public static List<String> data(EtcdClient root) {
         List<String> lines = new ArrayList<>(users(root));
-        for (int group = 0; group < LocalCluster.GROUPS; group++) {
+        for (int group = 0; group < FixtureNodes.GROUPS; group++) {
             EtcdClient client = root.inGroup(group);
             RangeResponse all = client.all();
             long revision = all.getHeader().getRevision();
@@ -68,7 +68,7 @@ public final class NodeContent {
                     + member.getPeerURLsList() + " client=" + member.getClientURLsList() + " learner="
                     + member.getIsLearner());
         }
-        for (int group = 0; group < LocalCluster.GROUPS; group++) {
+        for (int group = 0; group < FixtureNodes.GROUPS; group++) {
             AlarmResponse alarms = root.inGroup(group).maintenance().alarm(AlarmRequest.getDefaultInstance());
             for (AlarmMember alarm : alarms.getAlarmsList()) {
                 lines.add("alarm " + alarm.getAlarm() + " group=" + group + " member="
