@@ -67,7 +67,7 @@ final class Build {
                 }
             }
         }
-        artifacts.removeIf(artifact -> artifact.id().startsWith("mandate-verify"));
+        artifacts.removeIf(artifact -> artifact.id().matches("mandate-(verify-.*|fixtures|test-postgres)"));
         return new Build(artifacts);
     }
 

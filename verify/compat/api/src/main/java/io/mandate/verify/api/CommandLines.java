@@ -26,10 +26,15 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Commands, flags, environment variables and exit codes. */
 final class CommandLines {
-    private static final Pattern VARIABLE = Pattern.compile("MANDATE_[A-Z_]*[A-Z]");
+    private static final Pattern VARIABLE = Pattern.compile("(MANDATE|AZURE|CONSUL)_[A-Z_]*[A-Z]|KUBECONFIG");
     private static final String ENVIRONMENT = "environment";
     private static final String SETTINGS = "the settings are: ";
+    private static final String ACCEPTED = "flags with which a node starts";
+    private static final String ANY_VALUE = "any value";
     private static final long EXIT_SECONDS_MAX = 120;
+
+    /** A node derives the names of etcd's variables. It refuses these two, and so shows that it reads both forms. */
+    private static final List<String> OF_ETCD = List.of("ETCD_PROXY", "ETCD_EXPERIMENTAL_HOST_WHITELIST");
 
     /** Hidden commands that only another command of the same build starts. */
     private static final List<String> PRIVATE =
@@ -42,7 +47,11 @@ final class CommandLines {
     static Offers of(Build build) throws Exception {
         CommandLines lines = new CommandLines();
         lines.addCommand("mandate", Main.commandLine().getCommandSpec());
-        build.classesOf("mandate-cli").forEach(type -> lines.addVariables(Build.withCode(type.name)));
+        build.artifacts().stream()
+                .filter(artifact -> artifact.id().matches("mandate-(cli|store-.*)"))
+                .flatMap(artifact -> artifact.classes().stream())
+                .forEach(type -> lines.addVariables(Build.withCode(type.name)));
+        lines.addNamesOfEtcd(build);
         build.artifacts().forEach(artifact -> artifact.classes().forEach(lines::addExitCodes));
         lines.addSettingsOfNode();
         return lines.offers;
@@ -139,6 +148,46 @@ final class CommandLines {
         }
     }
 
+    /**
+     * The names of etcd and etcdctl are not in picocli's model, so they are read from two tables of the command. A flag
+     * that a node ignores today may be served later, so both kinds have the same description.
+     */
+    private void addNamesOfEtcd(Build build) throws ReflectiveOperationException {
+        for (OptionSpec served : Main.commandLine()
+                .getSubcommands()
+                .get("server")
+                .getCommandSpec()
+                .options()) {
+            offers.add(ACCEPTED, served.longestName().replace("--experimental-", "--"), ANY_VALUE);
+        }
+        for (Object flag : table(build, "EtcdFlag", "ALL")) {
+            String name = "--" + field(flag.getClass(), "name").get(flag);
+            String harmless = (String) field(flag.getClass(), "harmless").get(flag);
+            if (!harmless.isEmpty()) {
+                offers.add(ACCEPTED, name, "any text".matches(harmless) ? List.of(ANY_VALUE) : List.of());
+            }
+        }
+        table(build, "EtcdctlVariables", "SERVED").forEach(name -> offers.add(ENVIRONMENT, "ETCDCTL_" + name));
+    }
+
+    /** A constant of the command's class with this simple name; empty if there is no such class. */
+    private static Collection<?> table(Build build, String simpleName, String constant)
+            throws ReflectiveOperationException {
+        for (ClassNode type : build.classesOf("mandate-cli")) {
+            if (type.name.endsWith("/" + simpleName)) {
+                return (Collection<?>) field(Class.forName(type.name.replace('/', '.')), constant)
+                        .get(null);
+            }
+        }
+        return List.of();
+    }
+
+    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
     private void addExitCodes(ClassNode type) {
         if (type.name.endsWith("/ExitCode")) {
             type.fields.forEach(code -> offers.add("exit codes", code.name, "= " + code.value));
@@ -152,7 +201,8 @@ final class CommandLines {
         ProcessBuilder builder = new ProcessBuilder(
                         java, "-XX:TieredStopAtLevel=1", Main.class.getName(), "server", "--listen-client-urls=none:x")
                 .redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("MANDATE_"));
+        builder.environment().keySet().removeIf(name -> name.matches("(MANDATE|ETCD)_.*"));
+        OF_ETCD.forEach(variable -> builder.environment().put(variable, "on"));
         builder.environment().put("MANDATE_NO_SUCH_SETTING", "1");
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         Process node = builder.start();
@@ -173,6 +223,9 @@ final class CommandLines {
                 // A node derives these names, so its code need not contain them.
                 offers.add(ENVIRONMENT, variable);
             }
+            OF_ETCD.stream()
+                    .filter(variable -> output.contains(variable + " is refused"))
+                    .forEach(variable -> offers.add(ENVIRONMENT + " of mandate server", variable, "is read"));
         } finally {
             node.destroyForcibly();
         }

@@ -2,6 +2,7 @@ package io.mandate.verify.api;
 
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
+import io.mandate.election.Schedule;
 import io.mandate.formats.node.LocalCluster;
 import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.server.backup.BackupSchedule;
@@ -33,6 +34,9 @@ final class Meters {
 
     /** Only the leader has this one, after its first heartbeat was answered. */
     private static final String OF_HEARTBEATS = "etcd_network_peer_round_trip_time_seconds_count";
+
+    /** The meters of a job appear when it is started, and this one is the last. */
+    private static final String LAST_OF_A_JOB = "mandate.client.job.paused";
 
     /** Whether these exist depends on the collector and on whether it has run. */
     private static final Pattern OF_COLLECTIONS = Pattern.compile("jvm_gc_(pause|concurrent|memory_promoted).*");
@@ -102,6 +106,14 @@ final class Meters {
             Election.on(store).runtime(runtime).name("billing").join().runWhileLeading(term -> {});
             // Another thread registers the meters of an election, and then counts its term.
             await(() -> hasCounted(registry));
+            Election.on(store)
+                    .runtime(runtime)
+                    .name("billing")
+                    .join()
+                    .schedule(Schedule.fixedDelay(Schedule.PERIOD_MAX))
+                    .name("billing")
+                    .start((term, slot) -> {});
+            await(() -> registry.find(LAST_OF_A_JOB).gauge() != null);
             for (Meter meter : registry.getMeters()) {
                 Meter.Id id = meter.getId();
                 offers.add(LIBRARY, id.getName(), id.getType().name());

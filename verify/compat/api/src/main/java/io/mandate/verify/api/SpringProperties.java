@@ -40,10 +40,24 @@ final class SpringProperties {
             firstValue(type.visibleAnnotations, "ConfigurationProperties", "prefix", "value")
                     .ifPresent(prefix -> properties.addRecord(prefix.toString(), type));
             firstValue(type.visibleAnnotations, "Endpoint", "id")
-                    .ifPresent(id -> properties.offers.add(SUBJECT, "actuator endpoint " + id));
+                    .ifPresent(id -> properties.addEndpoint("actuator endpoint " + id, type));
         }
         properties.addDeclaredByHand();
         return properties.offers;
+    }
+
+    /** The parameters of an operation are the names in its request. */
+    private void addEndpoint(String endpoint, ClassNode type) {
+        offers.add(SUBJECT, endpoint);
+        for (MethodNode method : type.methods) {
+            List<String> parameters = Modules.all(method.parameters).stream()
+                    .map(parameter -> parameter.name)
+                    .toList();
+            Modules.all(method.visibleAnnotations).stream()
+                    .filter(annotation -> annotation.desc.endsWith("Operation;"))
+                    .forEach(operation ->
+                            offers.add(SUBJECT, endpoint, operation.desc.replaceAll(".*/|;", "") + parameters));
+        }
     }
 
     private void addRecord(String prefix, ClassNode record) {
