@@ -45,7 +45,7 @@ class ReleasesTest {
         try (Stream<Path> directories = Files.list(Path.of("released"))) {
             List<Path> releases =
                     directories.filter(Files::isDirectory).sorted().toList();
-            assertThat(releases).isNotEmpty();
+            assertThat(releases).contains(Path.of("released/1230f2af"), Path.of("released/771cf597"));
             return releases;
         }
     }
