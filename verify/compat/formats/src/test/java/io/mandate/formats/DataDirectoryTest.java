@@ -1,6 +1,7 @@
 package io.mandate.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.formats.files.FileTrees;
@@ -8,17 +9,27 @@ import io.mandate.formats.node.ClusterFixture;
 import io.mandate.formats.node.EtcdClient;
 import io.mandate.formats.node.FixtureNodes;
 import io.mandate.formats.node.NodeContent;
+import io.mandate.keyspace.api.Recovery;
+import io.mandate.server.backup.BackupFile;
+import io.mandate.server.backup.Restore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes of the present build start on what the nodes of a release have left, and go on from there. */
 @Tag("integration")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Execution(ExecutionMode.SAME_THREAD) // The ports are fixed.
 class DataDirectoryTest {
     @TempDir
     Path directory;
@@ -30,17 +41,26 @@ class DataDirectoryTest {
         try (FixtureNodes cluster = new FixtureNodes(directory)) {
             cluster.start(FixtureNodes.VOTERS, ClusterFixture.NO_SNAPSHOTS);
 
+            if (release.isAtLeast(Release.THIRD)) {
+                // Checkpoints come each second, so the last one may be a little older than the release's answer.
+                assertThat(cluster.client("a").as("root").remainingSeconds(ClusterFixture.lease(1)))
+                        .as("an idle lease does not get its full TTL again")
+                        .isLessThanOrEqualTo(Long.parseLong(release.lines("node/remaining-seconds.txt")
+                                        .get(0))
+                                + 2);
+            }
             for (String name : FixtureNodes.VOTERS) {
                 EtcdClient root = cluster.client(name).as("root");
                 assertThat(NodeContent.data(root)).as(name).isEqualTo(release.lines("node/data.txt"));
                 assertThat(NodeContent.members(root)).as(name).isEqualTo(release.lines("node/members.txt"));
             }
-            if (release == Release.LATEST) {
-                // The header has the highest version, and a checksum follows what the release reads.
-                String released = release.lines("node/hello.txt").get(0);
-                assertThat(cluster.helloOf("a"))
-                        .matches("01010000000000000003" + released.substring(20) + "[0-9a-f]{8}");
-            }
+            String hello = release.lines("node/hello.txt").get(0);
+            // For the second release, the header has a higher version, and a checksum follows what that one reads.
+            assertThat(cluster.helloOf("a"))
+                    .matches(
+                            release == Release.SECOND
+                                    ? "01010000000000000003" + hello.substring(20) + "[0-9a-f]{8}"
+                                    : hello);
             assertGoesOn(cluster.client("d"));
             assertThatThrownBy(() -> cluster.client("a").as("root").inGroup(2).put("new", "", 0))
                     .hasMessageContaining("space exceeded");
@@ -62,6 +82,31 @@ class DataDirectoryTest {
         FileTrees.unzip(release.fixture("node/restored.zip"), directory);
         try (FixtureNodes cluster = new FixtureNodes(directory)) {
             assertRestored(cluster, release);
+        }
+    }
+
+    /** Two groups are decades ahead of the time. A restore refuses such a backup unless it finds their leads in it. */
+    @ParameterizedTest
+    @EnumSource(from = "THIRD")
+    void aRestoreKnowsTheLeadOfARaisedRevision(Release release) throws IOException {
+        BackupFile backup = BackupFile.open(release.fixture("node/backup"));
+        Instant later = backup.taken().plus(Duration.ofHours(1));
+
+        assertThatCode(() ->
+                        Restore.fromBackup(backup, Recovery.SAFE, FixtureNodes.alone(directory), bytes -> {}, later))
+                .doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "THIRD, untrusted, its data differ from those of the majority",
+        "THIRD, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk"
+    })
+    void aDirectoryThatTheReleaseHasMarkedDoesNotStart(Release release, String mark, String reason) throws IOException {
+        FileTrees.unzip(release.fixture("node/restored.zip"), directory);
+        Files.copy(release.fixture("node/marks/" + mark), directory.resolve("a/" + mark));
+        try (FixtureNodes cluster = new FixtureNodes(directory)) {
+            assertThatThrownBy(cluster::startRestored).hasMessageContaining(reason);
         }
     }
 

@@ -20,19 +20,36 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The present guards take over the files, objects and tables of a release. */
+/** The present guards take over the files, objects, tables, documents and topics of a release. */
 @Tag("integration")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GuardsTest {
     private static final String WRITTEN = "first\ninvoice 1 ü\ninvoice 2\n";
 
-    static Stream<Arguments> fixtures() {
-        return Stream.of(Release.values())
-                .flatMap(release -> Stream.of(GuardedLedger.Kind.values()).map(kind -> Arguments.of(release, kind)));
+    static Stream<Arguments> embedded() {
+        return fixtures(false);
+    }
+
+    static Stream<Arguments> onServers() {
+        return fixtures(true);
+    }
+
+    private static Stream<Arguments> fixtures(boolean needsServer) {
+        return Stream.of(GuardedLedger.Kind.values())
+                .filter(kind -> kind.needsServer() == needsServer)
+                .flatMap(kind -> kind.since().andLater().map(release -> Arguments.of(release, kind)));
+    }
+
+    @Tag("servers")
+    @ParameterizedTest
+    @MethodSource("onServers")
+    void theSameHoldsOnMongoDbAndKafka(Release release, GuardedLedger.Kind kind, @TempDir Path scratch)
+            throws Exception {
+        theContentTheFenceAndTheOperationsAreKept(release, kind, scratch);
     }
 
     @ParameterizedTest
-    @MethodSource("fixtures")
+    @MethodSource("embedded")
     void theContentTheFenceAndTheOperationsAreKept(Release release, GuardedLedger.Kind kind, @TempDir Path scratch)
             throws Exception {
         try (GuardedLedger<?> ledger = GuardedLedger.open(kind, release.fixture("guards"), scratch);

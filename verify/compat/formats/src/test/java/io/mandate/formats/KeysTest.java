@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Election;
-import io.mandate.election.ElectionRuntime;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Leadership;
 import io.mandate.election.MissedRuns;
@@ -21,25 +20,18 @@ import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.formats.library.GuardedLedger;
 import io.mandate.formats.library.KeysFixture;
 import io.mandate.formats.library.Terms;
-import io.mandate.formats.node.EtcdClient;
 import io.mandate.formats.node.KeyDump;
-import io.mandate.formats.node.LocalCluster;
 import io.mandate.shedlock.FencedLock;
 import io.mandate.shedlock.MandateLockProvider;
-import io.mandate.store.etcd.EtcdStore;
 import io.mandate.store.etcd.StoreGuard;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,41 +39,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The present library reads the keys that the library of a release has left in a store, and goes on from there. */
 @Tag("integration")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class KeysTest {
-    private final ElectionRuntime runtime = ElectionRuntime.create();
-    private LocalCluster cluster;
-    private EtcdClient client;
-    private EtcdStore store;
-    private List<KeyDump.Key> keys = List.of();
-
-    @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
-        cluster = LocalCluster.ofOne(directory);
-        client = cluster.client(LocalCluster.ONLY);
-        store = cluster.store(LocalCluster.ONLY);
-    }
-
-    @AfterEach
-    void stop() {
-        runtime.close();
-        cluster.close();
-    }
-
-    private void load(Release release) throws IOException {
-        keys = KeyDump.read(release.fixture("keys/keys.jsonl"));
-        KeyDump.load(keys, client);
+class KeysTest extends OnReleasedKeys {
+    KeysTest() {
+        super("keys");
     }
 
     private KeyDump.Key key(String name) {
         return keys.stream().filter(key -> key.key().equals(name)).findFirst().orElseThrow();
-    }
-
-    private void endTheLeasesOfTheRelease() {
-        keys.stream()
-                .mapToLong(KeyDump.Key::lease)
-                .filter(lease -> lease != 0)
-                .distinct()
-                .forEach(client::revoke);
     }
 
     private Election candidate(String election) {
@@ -135,7 +99,9 @@ class KeysTest {
     @CsvSource({
         "FIRST, '', mandate/schedule/reports",
         "SECOND, '', mandate/schedule/reports",
-        "SECOND, weekly, mandate/schedules/weekly/reports"
+        "SECOND, weekly, mandate/schedules/weekly/reports",
+        "THIRD, '', mandate/schedule/reports",
+        "THIRD, weekly, mandate/schedules/weekly/reports"
     })
     void aScheduleContinuesAfterTheRecordedSlot(Release release, String name, String record) throws IOException {
         load(release);

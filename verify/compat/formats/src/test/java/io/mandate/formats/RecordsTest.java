@@ -10,6 +10,7 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.formats.library.RecordsFixture;
 import io.mandate.formats.library.Terms;
+import io.mandate.formats.stores.Database;
 import io.mandate.formats.stores.RecordServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,17 +21,24 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The present adapters read the records that a release has left in each store without leases. */
 @Tag("integration")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RecordsTest {
-    /** The first release had no adapter for such a store. */
     static Stream<Arguments> fixtures() {
-        return Stream.of(Release.values())
-                .filter(release -> release != Release.FIRST)
-                .flatMap(release -> Stream.of(RecordServer.Kind.values()).map(kind -> Arguments.of(release, kind)));
+        return Stream.of(RecordServer.Kind.values())
+                .filter(kind -> kind != RecordServer.Kind.MONGODB)
+                .flatMap(kind -> kind.since().andLater().map(release -> Arguments.of(release, kind)));
+    }
+
+    @Tag("servers")
+    @ParameterizedTest
+    @EnumSource(from = "THIRD")
+    void theSameHoldsOnMongoDb(Release release, @TempDir Path scratch) throws Exception {
+        keysLeasesAndCountersAreKept(release, RecordServer.Kind.MONGODB, scratch);
     }
 
     @ParameterizedTest
@@ -62,6 +70,26 @@ class RecordsTest {
             assertThat(eventually("it has a key", () -> await(store.list("billing/", 3)), keys -> keys.size() > 1))
                     .extracting(Entry::value)
                     .containsExactly("released", "present");
+        }
+    }
+
+    /**
+     * The lease has an hour left. A closed connection counts only on the server that the record names by two of its
+     * times, so the test puts in those of its own server.
+     */
+    @ParameterizedTest
+    @EnumSource(from = "THIRD")
+    void aLeaseThatIsBoundToAClosedConnectionEndsEarly(Release release) throws Exception {
+        Database database = Database.postgresql();
+        String incarnation =
+                database.query("SELECT concat((extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint, '/',"
+                        + " (extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time()) * 1000)::bigint)");
+        database.execute(Files.readString(release.fixture("records/" + RecordsFixture.BOUND))
+                .replaceAll("@\\d{13}/\\d{13}", "@" + incarnation));
+
+        try (RecordServer server = RecordServer.of(database);
+                ElectionRuntime runtime = ElectionRuntime.create()) {
+            assertTakesOver(server.store(), runtime, "billing");
         }
     }
 

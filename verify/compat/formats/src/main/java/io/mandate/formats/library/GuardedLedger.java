@@ -1,5 +1,7 @@
 package io.mandate.formats.library;
 
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoCollection;
 import io.mandate.election.Term;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardedWork;
@@ -9,22 +11,34 @@ import io.mandate.election.guard.http.Content;
 import io.mandate.election.guard.http.ObjectDraft;
 import io.mandate.election.guard.http.ObjectGuard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.formats.Release;
 import io.mandate.formats.files.FileTrees;
 import io.mandate.formats.stores.Database;
+import io.mandate.formats.stores.Documents;
 import io.mandate.formats.stores.HttpStore;
 import io.mandate.formats.stores.ObjectProtocol;
 import io.mandate.formats.stores.Saved;
+import io.mandate.formats.stores.Topics;
+import io.mandate.guard.kafka.KafkaDraft;
+import io.mandate.guard.kafka.KafkaGuard;
+import io.mandate.store.mongodb.MongoDocumentGuard;
+import io.mandate.store.mongodb.MongoGuard;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.bson.Document;
 
 /** A text that grows by lines, under one of the guards. */
 public final class GuardedLedger<R> implements AutoCloseable {
@@ -38,17 +52,34 @@ public final class GuardedLedger<R> implements AutoCloseable {
     /** The fixtures grow old, and their operations must not be forgotten for it. */
     private static final Duration RETENTION = Duration.ofDays(3_653);
 
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
     /** The guards, and the names of their fixtures. */
     public enum Kind {
-        FILE("file"),
-        OBJECT("object.json"),
-        H2("h2.sql"),
-        POSTGRESQL("postgresql.sql");
+        FILE("file", Release.FIRST),
+        OBJECT("object.json", Release.FIRST),
+        H2("h2.sql", Release.FIRST),
+        POSTGRESQL("postgresql.sql", Release.FIRST),
+        MONGODB("mongodb.json", Release.THIRD),
+        MONGODB_DOCUMENT("mongodb-document.json", Release.THIRD),
+        KAFKA("kafka.json", Release.THIRD);
 
         private final String file;
+        private final Release since;
 
-        Kind(String file) {
+        Kind(String file, Release since) {
             this.file = file;
+            this.since = since;
+        }
+
+        /** The first release that has the guard. */
+        public Release since() {
+            return since;
+        }
+
+        /** Whether it needs a server that the build does not ship. */
+        public boolean needsServer() {
+            return this == MONGODB || this == MONGODB_DOCUMENT || this == KAFKA;
         }
 
         public Path in(Path fixtures) {
@@ -79,11 +110,21 @@ public final class GuardedLedger<R> implements AutoCloseable {
             if (ledger.guard instanceof JdbcGuard tables && ledger.place instanceof Database database) {
                 tables.createTables();
                 database.execute(Database.LEDGER);
+            } else if (ledger.guard instanceof KafkaGuard<?, ?> topics) {
+                topics.createTopic();
             }
             ledger.append(terms.of(ELECTION, TOKEN - 10), "first");
             Term term = terms.of(ELECTION, TOKEN);
             RESULTS.forEach((id, result) -> ledger.once(term, id, result));
-            ledger.place.save(kind.in(fixtures));
+            if (kind == Kind.MONGODB) {
+                // Only a crash within a transaction leaves a document in the collection of writers.
+                ledger.guard.update(term, session -> {
+                    ledger.place.save(kind.in(fixtures));
+                    return "";
+                });
+            } else {
+                ledger.place.save(kind.in(fixtures));
+            }
         }
     }
 
@@ -100,6 +141,9 @@ public final class GuardedLedger<R> implements AutoCloseable {
             case OBJECT -> inObject(new HttpStore(new ObjectProtocol()));
             case H2 -> inTable(Database.h2());
             case POSTGRESQL -> inTable(Database.postgresql());
+            case MONGODB -> inCollection(new Documents());
+            case MONGODB_DOCUMENT -> inDocument(new Documents());
+            case KAFKA -> inTopic(new Topics());
         };
     }
 
@@ -142,7 +186,50 @@ public final class GuardedLedger<R> implements AutoCloseable {
                 .resource("ledger")
                 .retention(RETENTION, 100)
                 .build();
-        return new GuardedLedger<>(database, guard, Database::appendToLedger, database::ledger);
+        return new GuardedLedger<>(
+                database, guard, Database::appendToLedger, () -> database.query("SELECT content FROM ledger"));
+    }
+
+    private static GuardedLedger<ClientSession> inCollection(Documents server) {
+        MongoGuard guard = MongoGuard.on(server.client(), Documents.DATABASE)
+                .resource("ledger")
+                .retention(RETENTION)
+                .timeout(TIMEOUT)
+                .build();
+        MongoCollection<Document> lines = server.collection("ledger");
+        return new GuardedLedger<>(
+                server,
+                guard,
+                (session, line) -> lines.insertOne(
+                        session, new Document("_id", lines.countDocuments(session)).append("line", line)),
+                () -> String.join(
+                        "",
+                        lines.find()
+                                .sort(new Document("_id", 1))
+                                .map(found -> found.getString("line"))
+                                .into(new ArrayList<>())));
+    }
+
+    private static GuardedLedger<Document> inDocument(Documents server) {
+        MongoDocumentGuard guard =
+                MongoDocumentGuard.on(server.collection("ledgers"), "ledger").withTimeout(TIMEOUT);
+        return new GuardedLedger<>(
+                server,
+                guard,
+                (document, line) -> document.put("text", document.get("text", "") + line),
+                () -> guard.read().orElseThrow().getString("text"));
+    }
+
+    private static GuardedLedger<KafkaDraft<String, String>> inTopic(Topics server) {
+        return new GuardedLedger<>(
+                server,
+                KafkaGuard.on(server.settings(), new StringSerializer(), new StringSerializer())
+                        .resource("ledger")
+                        .build(),
+                (draft, line) -> draft.send(new ProducerRecord<>("ledger", "line", line)),
+                () -> server.committed("ledger").stream()
+                        .map(Topics.Message::value)
+                        .collect(Collectors.joining()));
     }
 
     public String text() throws Exception {
@@ -166,6 +253,9 @@ public final class GuardedLedger<R> implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (guard instanceof KafkaGuard<?, ?> producer) {
+            producer.close();
+        }
         place.close();
     }
 }

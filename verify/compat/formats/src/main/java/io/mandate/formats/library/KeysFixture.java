@@ -21,11 +21,13 @@ import io.mandate.formats.node.LocalCluster;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.store.etcd.EtcdStore;
 import io.mandate.store.etcd.StoreGuard;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -91,6 +93,21 @@ public final class KeysFixture {
                 .forEach(key -> lines.add(
                         key + " partition=" + events.partitionOf(key) + " group=" + EtcdStore.groupOf(key, 16)));
         return lines;
+    }
+
+    /** The name of the file that proves to a successor that the candidates of this process are dead. Needs Linux. */
+    public static String processMarkFile() throws IOException {
+        Path marks = Path.of(
+                System.getProperty("java.io.tmpdir"),
+                "mandate-processes-" + Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+        try (Stream<Path> files = Files.list(marks)) {
+            // A name begins with its time, and an earlier process may have had the same id.
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name ->
+                            name.matches(".*\\." + ProcessHandle.current().pid() + "\\.\\d+"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
     }
 
     private static ElectionBuilder candidate(LeaseStore store, ElectionRuntime runtime, String election, String name) {

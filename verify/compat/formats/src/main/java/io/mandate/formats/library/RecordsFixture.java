@@ -6,6 +6,7 @@ import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.formats.stores.Database;
 import io.mandate.formats.stores.RecordServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,10 +19,13 @@ import java.util.stream.Stream;
  * Writes the records of emulated leases and of their keys, in the layout of a store without leases.
  *
  * <p>The election {@code billing} has a leader with a long lease. The election {@code reports} has had a leader. The
- * leader of {@code crashed} has the shortest lease that the store allows, and nobody renews it in a loaded fixture.
+ * leader of {@code crashed} has a lease that a test can wait out, because nobody renews it in a loaded fixture.
  */
 public final class RecordsFixture {
     public static final Duration LONG_TTL = Duration.ofHours(1);
+
+    /** The fixture of {@link #writeBoundLease}. */
+    public static final String BOUND = "postgresql-bound.sql";
 
     private RecordsFixture() {}
 
@@ -29,7 +33,9 @@ public final class RecordsFixture {
         return fixtures.resolve(kind.lowerCase() + "-expected.txt");
     }
 
-    public static void write(RecordServer.Kind kind, Path fixtures, Path scratch) throws Exception {
+    /** @param crashedTtl that of the leader of {@code crashed}, unless the store allows only longer ones */
+    public static void write(RecordServer.Kind kind, Path fixtures, Path scratch, Duration crashedTtl)
+            throws Exception {
         try (RecordServer server = kind.start(scratch);
                 ElectionRuntime runtime = ElectionRuntime.create()) {
             LeaseStore store = server.store();
@@ -46,10 +52,30 @@ public final class RecordsFixture {
                     store,
                     runtime,
                     "crashed",
-                    Duration.ofMillis(store.guarantees().ttlMillisMin())));
+                    Duration.ofMillis(
+                            Math.max(crashedTtl.toMillis(), store.guarantees().ttlMillisMin()))));
             // A grant may take the record of an ended lease, so only the last one to end is certain to remain.
             await(store.revoke(await(store.grant(LONG_TTL.toMillis())).leaseId()));
             server.content().save(kind.in(fixtures));
+        }
+    }
+
+    /** The leader of {@code billing} has a long lease with early take-over, which names a connection to PostgreSQL. */
+    public static void writeBoundLease(Path fixture) throws Exception {
+        Database database = Database.postgresql();
+        try (RecordServer server = RecordServer.of(database);
+                ElectionRuntime runtime = ElectionRuntime.create()) {
+            lead(Election.on(server.store())
+                    .runtime(runtime)
+                    .name("billing")
+                    .candidate("released")
+                    .ttl(LONG_TTL)
+                    .earlyTakeOver(Duration.ofMillis(150))
+                    .join());
+            eventually("the lease names a connection", () -> {
+                database.save(fixture);
+                return Files.readString(fixture).contains("@");
+            });
         }
     }
 

@@ -33,6 +33,8 @@ import io.mandate.etcdapi.SnapshotResponse;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.UserAddOptions;
 import io.mandate.formats.files.FileTrees;
+import io.mandate.server.raft.identity.RefusedDisk;
+import io.mandate.server.raft.identity.UntrustedDisk;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -45,7 +47,8 @@ import java.util.function.Supplier;
  * Writes the data directories of a cluster, its backup, and a directory that was restored from the backup.
  *
  * <p>The content is written in two rounds with the same kinds of commands. The first round ends up in the snapshots,
- * and the second one is only in the log, so that both encodings of each thing are read.
+ * and the second one is only in the log, so that both encodings of each thing are read. From 771cf597 on, the nodes
+ * themselves add checkpoints of the idle leases, and comparisons of their replicas.
  */
 public final class ClusterFixture {
     /** The snapshots have round 1, and the log has round 2. */
@@ -54,6 +57,9 @@ public final class ClusterFixture {
     public static final long NO_SNAPSHOTS = 1_000_000;
 
     private static final long SNAPSHOT_COUNT = 10;
+
+    /** The revision clock does not get so far before 2040, so a group that is raised above it takes a lead. */
+    private static final long AHEAD_OF_CLOCK = 50_000_000_000_000L;
 
     private ClusterFixture() {}
 
@@ -80,6 +86,7 @@ public final class ClusterFixture {
             Files.write(target.resolve("data.txt"), NodeContent.data(root));
             Files.write(target.resolve("members.txt"), NodeContent.members(root));
             Files.writeString(target.resolve("hello.txt"), cluster.helloOf("a"));
+            Files.writeString(target.resolve("remaining-seconds.txt"), root.remainingSeconds(lease(1)) + "\n");
             backUp(root, target.resolve("backup"));
             cluster.stopAll();
             if (!snapshots(directories).equals(snapshots)) {
@@ -95,6 +102,13 @@ public final class ClusterFixture {
         FileTrees.zip(scratch.resolve("restored"), target.resolve("restored.zip"));
     }
 
+    /** Writes the files by which a node marks its data directory as one that must not start. */
+    public static void writeMarks(Path target) {
+        UntrustedDisk.mark(target, "its data differ from those of the majority");
+        // The result is the exception that would end the node.
+        var unused = RefusedDisk.mark(FixtureNodes.alone(target), 0);
+    }
+
     private static void firstRound(FixtureNodes cluster, Path directories) throws IOException {
         addMember(cluster.client("a"), "d", false);
         cluster.start(List.of("d"), SNAPSHOT_COUNT);
@@ -104,6 +118,7 @@ public final class ClusterFixture {
         auth.authEnable(AuthEnableRequest.getDefaultInstance());
         writeUsers(cluster.client("a").as("root").auth(), 1);
         EtcdClient root = cluster.client("a").as("root");
+        root.inGroup(2).raiseRevisionAbove(AHEAD_OF_CLOCK);
         for (int group = 0; group < FixtureNodes.GROUPS; group++) {
             writeKeys(root.inGroup(group), 1);
         }
@@ -117,6 +132,8 @@ public final class ClusterFixture {
     private static EtcdClient secondRound(FixtureNodes cluster) {
         writeUsers(cluster.client("a").as("root").auth(), 2);
         EtcdClient root = cluster.client("a").as("root");
+        // A raise is refused while a member has not been reached, so it comes before the learner.
+        root.inGroup(1).raiseRevisionAbove(AHEAD_OF_CLOCK);
         long removed = root.cluster().memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
                 .filter(member -> member.getName().equals("c"))
                 .findFirst()

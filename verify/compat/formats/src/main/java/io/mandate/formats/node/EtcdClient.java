@@ -13,10 +13,12 @@ import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseRevokeRequest;
+import io.mandate.etcdapi.LeaseTimeToLiveRequest;
 import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
+import io.mandate.etcdapi.TxnRequest;
 
 /**
  * The etcd API of one group of a node.
@@ -50,6 +52,13 @@ public record EtcdClient(Channel node, int group, String token) {
     /** The node applies a request with the same lease and number only once. */
     public EtcdClient withRequestId(long lease, int number) {
         return new EtcdClient(with(node, "mandate-request-id", Long.toHexString(lease) + "/" + number), group, token);
+    }
+
+    /** Lets the revision leap above a number. A node of 1230f2af does nothing. */
+    public void raiseRevisionAbove(long revision) {
+        new EtcdClient(with(node, "mandate-revision-above", Long.toString(revision)), group, token)
+                .kv()
+                .txn(TxnRequest.getDefaultInstance());
     }
 
     private static Channel with(Channel channel, String header, String value) {
@@ -116,6 +125,12 @@ public record EtcdClient(Channel node, int group, String token) {
                 .setID(lease)
                 .setTTL(ttlSeconds)
                 .build());
+    }
+
+    public long remainingSeconds(long lease) {
+        return leases().leaseTimeToLive(
+                        LeaseTimeToLiveRequest.newBuilder().setID(lease).build())
+                .getTTL();
     }
 
     public void revoke(long lease) {

@@ -10,6 +10,7 @@ import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.backup.BackupFile;
 import io.mandate.server.backup.Restore;
 import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.ReplicaOptions;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.BindException;
@@ -103,10 +104,12 @@ public final class FixtureNodes implements AutoCloseable {
     /** Makes the data directory of a cluster of one, with the revisions and the leases of the backup. */
     public void restore(Path backup) throws IOException {
         Restore.fromBackup(
-                BackupFile.open(backup),
-                new Recovery(0, false, true),
-                new InitialCluster("a", Map.of("a", peerUrl("a")), TOKEN).stopped(directory.resolve("a"), GROUPS),
-                bytes -> {});
+                BackupFile.open(backup), new Recovery(0, false, true), alone(directory.resolve("a")), bytes -> {});
+    }
+
+    /** The member {@code a} of a cluster of one. */
+    public static ReplicaOptions alone(Path dataDirectory) {
+        return new InitialCluster("a", Map.of("a", peerUrl("a")), TOKEN).stopped(dataDirectory, GROUPS);
     }
 
     private void launch(String name, Map<String, URI> initial, boolean joins, long snapshotCount) throws IOException {

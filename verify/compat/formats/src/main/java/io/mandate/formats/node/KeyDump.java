@@ -10,11 +10,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /** The keys of a group as a file that a person can read. It keeps their leases and their creation revisions. */
 public final class KeyDump {
     private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();
-    private static final long TTL_SECONDS = 3_600;
+
+    /** Of the leases that are loaded. */
+    public static final long TTL_SECONDS = 3_600;
 
     /** One line of the file. */
     public record Key(long creation, long lease, String key, String value) {}
@@ -42,13 +45,13 @@ public final class KeyDump {
                 .toList();
     }
 
+    public static LongStream leases(List<Key> keys) {
+        return keys.stream().mapToLong(Key::lease).filter(lease -> lease != 0).distinct();
+    }
+
     /** Fills an empty group. Each key is created at its revision, because that may be a fencing token. */
     public static void load(List<Key> keys, EtcdClient client) {
-        keys.stream()
-                .mapToLong(Key::lease)
-                .filter(lease -> lease != 0)
-                .distinct()
-                .forEach(lease -> client.grant(lease, TTL_SECONDS));
+        leases(keys).forEach(lease -> client.grant(lease, TTL_SECONDS));
         long revision = 1;
         for (List<Key> together : keys.stream()
                 .collect(Collectors.groupingBy(Key::creation, TreeMap::new, Collectors.toList()))

@@ -1,5 +1,6 @@
 package io.mandate.formats.stores;
 
+import io.mandate.postgres.Postgres;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.Closeable;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +30,9 @@ public final class Database implements Saved {
             "CREATE TABLE ledger (content VARCHAR(1000) NOT NULL); INSERT INTO ledger VALUES ('')";
 
     private static final String END = ";\n";
+
+    private static @Nullable EmbeddedPostgres postgres;
+    private static int postgresDatabases;
 
     private final DataSource source;
     private final String bytesOfText;
@@ -55,13 +58,15 @@ public final class Database implements Saved {
         });
     }
 
-    public static Database postgresql() throws IOException {
-        EmbeddedPostgres server = EmbeddedPostgres.builder()
-                .setServerConfig("fsync", "on")
-                .setServerConfig("synchronous_commit", "on")
-                .setPGStartupWait(Duration.ofMinutes(1))
-                .start();
-        return new Database(server.getPostgresDatabase(), "convert_to(%s, 'UTF8')", server);
+    /** A new database on a server that all callers share, because its start takes seconds. It ends with the JVM. */
+    public static synchronized Database postgresql() throws IOException, SQLException {
+        if (postgres == null) {
+            postgres = Postgres.start(
+                    server -> server.setServerConfig("fsync", "on").setServerConfig("synchronous_commit", "on"));
+        }
+        String name = "fixture" + ++postgresDatabases;
+        execute(postgres.getPostgresDatabase(), "CREATE DATABASE " + name);
+        return new Database(postgres.getDatabase("postgres", name), "convert_to(%s, 'UTF8')", () -> {});
     }
 
     public DataSource source() {
@@ -69,6 +74,10 @@ public final class Database implements Saved {
     }
 
     public void execute(String sql) throws SQLException {
+        execute(source, sql);
+    }
+
+    private static void execute(DataSource source, String sql) throws SQLException {
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
@@ -82,10 +91,11 @@ public final class Database implements Saved {
         }
     }
 
-    public String ledger() throws SQLException {
+    /** The first column of the first row. */
+    public String query(String sql) throws SQLException {
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT content FROM ledger")) {
+                ResultSet row = statement.executeQuery(sql)) {
             row.next();
             return row.getString(1);
         }

@@ -1,7 +1,5 @@
 package io.mandate.formats.stores;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -13,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -22,8 +19,10 @@ import java.util.Map;
  * part of them, so a fixture shows the client's layout. The conformance suites test the adapters on the real servers.
  */
 public final class HttpStore implements Saved {
-    private static final Gson JSON =
-            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+    static {
+        // The JDK's server sends headers and body apart, so each answer would wait 40 ms for a delayed ACK.
+        System.setProperty("sun.net.httpserver.nodelay", "true");
+    }
 
     /** The requests of one store that read a document, and that replace it on a condition. */
     public interface Protocol {
@@ -41,7 +40,7 @@ public final class HttpStore implements Saved {
     /** An answer. Its body has one character for each byte. */
     public record Answer(int status, Map<String, String> headers, String body) {
         static Answer json(int status, Object content) {
-            byte[] bytes = JSON.toJson(content).getBytes(StandardCharsets.UTF_8);
+            byte[] bytes = JsonFiles.JSON.toJson(content).getBytes(StandardCharsets.UTF_8);
             return new Answer(
                     status, Map.of("Content-Type", "application/json"), new String(bytes, StandardCharsets.ISO_8859_1));
         }
@@ -82,12 +81,12 @@ public final class HttpStore implements Saved {
 
     @Override
     public synchronized void save(Path fixture) throws IOException {
-        Files.writeString(fixture, JSON.toJson(documents) + "\n");
+        JsonFiles.write(fixture, documents);
     }
 
     @Override
     public synchronized void load(Path fixture) throws IOException {
-        documents = JsonParser.parseString(Files.readString(fixture)).getAsJsonObject();
+        documents = JsonFiles.read(fixture);
     }
 
     @Override

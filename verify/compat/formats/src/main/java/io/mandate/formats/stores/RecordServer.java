@@ -1,6 +1,7 @@
 package io.mandate.formats.stores;
 
 import io.mandate.election.store.LeaseStore;
+import io.mandate.formats.Release;
 import io.mandate.store.azure.AzureBlobOptions;
 import io.mandate.store.azure.AzureBlobStore;
 import io.mandate.store.azure.AzureCredential;
@@ -12,6 +13,8 @@ import io.mandate.store.jdbc.JdbcOptions;
 import io.mandate.store.jdbc.JdbcStore;
 import io.mandate.store.kubernetes.KubernetesOptions;
 import io.mandate.store.kubernetes.KubernetesStore;
+import io.mandate.store.mongodb.MongoOptions;
+import io.mandate.store.mongodb.MongoStore;
 import io.mandate.store.s3.S3Options;
 import io.mandate.store.s3.S3Store;
 import io.mandate.store.zookeeper.ZooKeeperOptions;
@@ -45,7 +48,14 @@ public final class RecordServer implements Closeable {
         KUBERNETES,
         AZURE,
         S3,
-        DYNAMODB;
+        DYNAMODB,
+        /** Needs the real server. */
+        MONGODB;
+
+        /** The first release that has the adapter. */
+        public Release since() {
+            return this == MONGODB ? Release.THIRD : Release.SECOND;
+        }
 
         public String lowerCase() {
             return name().toLowerCase(Locale.ROOT);
@@ -79,6 +89,14 @@ public final class RecordServer implements Closeable {
                 case AZURE -> of(new ObjectProtocol(), (server, uri) -> azure(uri));
                 case S3 -> of(new ObjectProtocol(), RecordServer::s3);
                 case DYNAMODB -> of(new DynamoDbProtocol(), RecordServer::dynamoDb);
+                case MONGODB -> {
+                    Documents documents = new Documents();
+                    yield new RecordServer(
+                            documents,
+                            server -> MongoStore.on(
+                                    documents.client(),
+                                    MongoOptions.of(Documents.DATABASE).withTimeout(TIMEOUT)));
+                }
             };
         }
     }
@@ -95,7 +113,7 @@ public final class RecordServer implements Closeable {
         this.adapter = adapter;
     }
 
-    private static RecordServer of(Database database) {
+    public static RecordServer of(Database database) {
         return new RecordServer(
                 database, server -> JdbcStore.on(database.source(), JdbcOptions.DEFAULT.timeout(TIMEOUT)));
     }

@@ -1,9 +1,7 @@
 package io.mandate.formats.stores;
 
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,8 +42,7 @@ final class Znodes implements Saved {
     public void save(Path fixture) throws IOException, KeeperException, InterruptedException {
         JsonObject znodes = new JsonObject();
         collect("/mandate", znodes);
-        Files.writeString(
-                fixture, new GsonBuilder().setPrettyPrinting().create().toJson(znodes) + "\n");
+        JsonFiles.write(fixture, znodes);
     }
 
     private void collect(String path, JsonObject znodes) throws KeeperException, InterruptedException {
@@ -57,9 +54,7 @@ final class Znodes implements Saved {
 
     @Override
     public void load(Path fixture) throws IOException, KeeperException, InterruptedException {
-        for (Map.Entry<String, JsonElement> znode : JsonParser.parseString(Files.readString(fixture))
-                .getAsJsonObject()
-                .entrySet()) {
+        for (Map.Entry<String, JsonElement> znode : JsonFiles.read(fixture).entrySet()) {
             byte[] data = znode.getValue().getAsString().getBytes(StandardCharsets.UTF_8);
             client.create(znode.getKey(), data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }

@@ -1,0 +1,50 @@
+package io.mandate.formats;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The builds that count as released, the oldest first. */
+public enum Release {
+    /** Only its library has fixtures here. */
+    FIRST("5c16062"),
+    SECOND("1230f2af"),
+    THIRD("771cf597");
+
+    private final String commit;
+
+    Release(String commit) {
+        this.commit = commit;
+    }
+
+    static Release named(String commit) {
+        return Stream.of(values())
+                .filter(release -> release.commit.equals(commit))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException(commit + " is no release: add it to the enum Release"));
+    }
+
+    /** This release and all later ones. */
+    Stream<Release> andLater() {
+        return Stream.of(values()).filter(release -> release.isAtLeast(this));
+    }
+
+    public boolean isAtLeast(Release other) {
+        return compareTo(other) >= 0;
+    }
+
+    Path fixture(String name) {
+        return Path.of("fixtures", commit, name);
+    }
+
+    List<String> lines(String name) throws IOException {
+        return Files.readAllLines(fixture(name));
+    }
+
+    @Override
+    public String toString() {
+        return commit;
+    }
+}
