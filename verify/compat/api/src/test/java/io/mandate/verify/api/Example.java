@@ -4,6 +4,7 @@ import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.http.ObjectServer;
 import io.mandate.testkit.MandateStore;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public abstract class Example {
         this.store = stores.connect();
         this.directory = directory;
         this.endpoint = endpoint;
-        try (ObjectServer server = new ObjectServer()) {
+        try (ObjectServer server = new ObjectServer(ObjectServer.Tags.COUNTER)) {
             this.objects = server.url();
             run();
         } finally {

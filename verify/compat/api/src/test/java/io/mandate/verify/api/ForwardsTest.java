@@ -25,6 +25,7 @@ import io.mandate.election.guard.http.ObjectWrite;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.partition.PartitionControl;
 import io.mandate.election.partition.Partitions;
+import io.mandate.fixtures.http.ObjectServer;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.raft.RaftSettings;
@@ -154,7 +155,7 @@ class ForwardsTest {
         file.fence(next);
         refusesStale(term -> file.write(term, 1, new byte[0]));
         refusesStale(term -> file.update(term, present -> new byte[0]));
-        try (ObjectServer server = new ObjectServer()) {
+        try (ObjectServer server = new ObjectServer(ObjectServer.Tags.COUNTER)) {
             URI object = URI.create(server.url() + "/object");
             ObjectGuard objects = ObjectGuard.on(HttpClient.newHttpClient()).build();
             objects.update(next, object, present -> Content.utf8("next"));
@@ -224,7 +225,7 @@ class ForwardsTest {
         Term term = lead(store, "e");
         ObjectGuard guard = ObjectGuard.on(HttpClient.newHttpClient()).build();
         assertThatThrownBy(() -> guard.fence(term)).hasMessageContaining("build(URI)");
-        try (ObjectServer server = new ObjectServer()) {
+        try (ObjectServer server = new ObjectServer(ObjectServer.Tags.COUNTER)) {
             URI object = URI.create(server.url() + "/object");
             ObjectWrite.Written first = guard.updateAsync(term, object, present -> Content.utf8("a"))
                     .get();
