@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -67,7 +68,7 @@ final class Build {
                 }
             }
         }
-        artifacts.removeIf(artifact -> artifact.id().matches("mandate-(verify-.*|fixtures|test-postgres)"));
+        artifacts.removeIf(artifact -> artifact.id().matches("mandate-(verify-.*|fixtures|test-.*)"));
         return new Build(artifacts);
     }
 
@@ -112,6 +113,26 @@ final class Build {
                 .filter(artifact -> artifact.id().equals(id))
                 .flatMap(artifact -> artifact.classes().stream())
                 .toList();
+    }
+
+    /**
+     * Reads a constant of an internal class, which is found by its simple name because builds have it in different
+     * packages. Empty if the artifact has no such class.
+     */
+    Optional<Object> constant(String id, String simpleName, String constant) throws ReflectiveOperationException {
+        for (ClassNode type : classesOf(id)) {
+            if (type.name.endsWith("/" + simpleName)) {
+                return Optional.of(field(Class.forName(type.name.replace('/', '.')), constant)
+                        .get(null));
+            }
+        }
+        return Optional.empty();
+    }
+
+    static Field field(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 
     /** A class of Mandate, by its name with slashes. */

@@ -161,8 +161,8 @@ final class CommandLines {
             offers.add(ACCEPTED, served.longestName().replace("--experimental-", "--"), ANY_VALUE);
         }
         for (Object flag : table(build, "EtcdFlag", "ALL")) {
-            String name = "--" + field(flag.getClass(), "name").get(flag);
-            String harmless = (String) field(flag.getClass(), "harmless").get(flag);
+            String name = "--" + Build.field(flag.getClass(), "name").get(flag);
+            String harmless = (String) Build.field(flag.getClass(), "harmless").get(flag);
             if (!harmless.isEmpty()) {
                 offers.add(ACCEPTED, name, "any text".matches(harmless) ? List.of(ANY_VALUE) : List.of());
             }
@@ -170,22 +170,10 @@ final class CommandLines {
         table(build, "EtcdctlVariables", "SERVED").forEach(name -> offers.add(ENVIRONMENT, "ETCDCTL_" + name));
     }
 
-    /** A constant of the command's class with this simple name; empty if there is no such class. */
     private static Collection<?> table(Build build, String simpleName, String constant)
             throws ReflectiveOperationException {
-        for (ClassNode type : build.classesOf("mandate-cli")) {
-            if (type.name.endsWith("/" + simpleName)) {
-                return (Collection<?>) field(Class.forName(type.name.replace('/', '.')), constant)
-                        .get(null);
-            }
-        }
-        return List.of();
-    }
-
-    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
-        Field field = type.getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
+        return (Collection<?>)
+                build.constant("mandate-cli", simpleName, constant).orElse(List.of());
     }
 
     private void addExitCodes(ClassNode type) {

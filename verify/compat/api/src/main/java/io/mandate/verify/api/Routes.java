@@ -16,7 +16,6 @@ import io.mandate.etcdapi.election.ElectionGrpc;
 import io.mandate.etcdapi.election.LeaderRequest;
 import io.mandate.etcdapi.lock.LockRequest;
 import io.mandate.formats.node.LocalCluster;
-import io.mandate.server.http.gateway.GatewayPaths;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -66,7 +65,7 @@ final class Routes {
         try (LocalCluster cluster = LocalCluster.ofOne(scratch)) {
             Http http = new Http(cluster.clientUrl(LocalCluster.ONLY));
             addPages(offers, http);
-            addGateway(offers, http);
+            addGateway(offers, build, http);
             // The key e/1 gives the election a leader to observe.
             http.post("/v3/kv/put", "{\"key\": \"ZS8x\"}");
             addMethods(offers, build, http.node());
@@ -86,15 +85,17 @@ final class Routes {
     }
 
     /** A path that exists refuses a malformed body with 400, and does nothing. */
-    private static void addGateway(Offers offers, Http http) throws IOException, InterruptedException {
-        for (Map.Entry<String, MethodDescriptor<?, ?>> route : GatewayPaths.METHODS.entrySet()) {
+    private static void addGateway(Offers offers, Build build, Http http) throws Exception {
+        Map<?, ?> routes = (Map<?, ?>)
+                build.constant("mandate-server", "GatewayPaths", "METHODS").orElse(Map.of());
+        for (Map.Entry<?, ?> route : routes.entrySet()) {
             for (String prefix : PREFIXES) {
                 if (http.post(prefix + route.getKey(), "{").statusCode() == 400) {
                     offers.add(
                             "HTTP POST",
-                            route.getKey(),
+                            route.getKey().toString(),
                             "under " + prefix,
-                            route.getValue().getFullMethodName());
+                            ((MethodDescriptor<?, ?>) route.getValue()).getFullMethodName());
                 }
             }
         }
