@@ -46,7 +46,7 @@ class RedisFailoverTest {
         }
 
         @Override
-        public void close() {
+        public void close() throws IOException {
             primary.close();
             replica.close();
         }

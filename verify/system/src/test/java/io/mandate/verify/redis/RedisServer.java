@@ -3,8 +3,8 @@ package io.mandate.verify.redis;
 import static io.mandate.testkit.Eventually.eventually;
 
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.testkit.Eventually;
 import io.mandate.testkit.StoreProcess;
-import io.mandate.verify.process.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.List;
 /** A redis-server on a free port. */
 final class RedisServer implements AutoCloseable {
     final int port;
-    private final ServerProcess process;
+    private final StoreProcess process;
 
     private RedisServer(Path directory) throws IOException {
         port = StoreProcess.freePort();
@@ -36,21 +36,18 @@ final class RedisServer implements AutoCloseable {
                 "log-" + port,
                 "--dbfilename",
                 port + ".rdb");
-        process = ServerProcess.start("redis-server", command, directory, directory.resolve(port + ".log"));
+        process = StoreProcess.start(
+                new ProcessBuilder(command).directory(directory.toFile()), directory.resolve(port + ".log"));
     }
 
     /** Starts a server, and waits until it is ready. */
     static RedisServer start(Path directory) throws IOException {
         RedisServer server = new RedisServer(directory);
-        eventually("redis-server is ready", () -> !server.process.isAlive() || server.isReady());
-        if (!server.process.isAlive()) {
-            throw new IllegalStateException("redis-server has ended: " + server.process.logTail());
-        }
+        server.process.await(
+                "Redis is ready",
+                Eventually.LIMIT,
+                () -> server.process.output().contains("Ready to accept connections"));
         return server;
-    }
-
-    private boolean isReady() {
-        return process.logContains("Ready to accept connections");
     }
 
     /** Sends a command. */
@@ -71,7 +68,7 @@ final class RedisServer implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        process.kill9();
+    public void close() throws IOException {
+        process.close();
     }
 }

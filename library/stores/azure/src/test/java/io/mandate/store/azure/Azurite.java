@@ -1,8 +1,7 @@
 package io.mandate.store.azure;
 
-import static io.mandate.testkit.Eventually.eventually;
-
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.testkit.Eventually;
 import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,10 +78,7 @@ final class Azurite implements BeforeAllCallback, AfterAllCallback {
     }
 
     private void createContainer() {
-        eventually("the container is created", () -> {
-            if (!process.isAlive()) {
-                throw new IllegalStateException("azurite has ended: " + Files.readString(process.log()));
-            }
+        process.await("the container is created", Eventually.LIMIT, () -> {
             try {
                 return send("PUT", CONTAINER + "?restype=container").statusCode() == CREATED;
             } catch (IOException notYet) {

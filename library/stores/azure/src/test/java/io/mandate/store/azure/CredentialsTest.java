@@ -1,5 +1,7 @@
 package io.mandate.store.azure;
 
+import static io.mandate.fixtures.http.ScriptedServer.always;
+import static io.mandate.fixtures.http.ScriptedServer.reply;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -8,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.fixtures.http.ScriptedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,11 +50,11 @@ class CredentialsTest {
     void noRenewalFailsWhenATokenIsWithdrawnAndThePodsFileHasBeenReplaced(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("token"), "first");
         azure.accept("for-first"::equals);
-        try (ScriptedServer entra = new ScriptedServer(
+        try (ScriptedServer entra = new ScriptedServer((request, exchange) -> reply(
+                        exchange,
                         200,
-                        "",
-                        asked -> "{\"expires_in\":86400,\"access_token\":\"for-"
-                                + asked.replaceFirst(".*client_assertion=(\\w+).*", "$1") + "\"}");
+                        "{\"expires_in\":86400,\"access_token\":\"for-"
+                                + request.body().replaceFirst(".*client_assertion=(\\w+).*", "$1") + "\"}"));
                 LeaseStore store = azure.connect(AzureCredential.managedIdentity(
                         Map.of("AZURE_AUTHORITY_HOST", entra.url(), "AZURE_FEDERATED_TOKEN_FILE", file.toString())))) {
             long lease = soon(store.grant(TTL_MILLIS)).leaseId();
@@ -60,7 +63,7 @@ class CredentialsTest {
             azure.accept("for-second"::equals);
 
             assertThat(soon(store.renew(lease))).isPresent();
-            assertThat(entra.asked()).hasSize(2);
+            assertThat(entra.requests()).hasSize(2);
         }
     }
 
@@ -102,7 +105,7 @@ class CredentialsTest {
 
     @Test
     void noTokenIsFetchedForPlainHttp() throws IOException {
-        try (ScriptedServer service = new ScriptedServer(200, "", "{\"access_token\":\"secret\"}")) {
+        try (ScriptedServer service = new ScriptedServer(always(200, "{\"access_token\":\"secret\"}"))) {
             AzureBlobOptions options = new AzureBlobStoreProvider(Map.of())
                     .options("azure-blob:account/elections?endpoint=" + service.url());
 
@@ -112,7 +115,7 @@ class CredentialsTest {
                         .isThrownBy(() -> AzureBlobStore.connect(options.withCredential(credential)))
                         .withMessageContainingAll(service.url(), "plain HTTP", "AZURE_STORAGE_KEY");
             }
-            assertThat(service.asked()).isEmpty();
+            assertThat(service.requests()).isEmpty();
         }
     }
 
@@ -121,17 +124,17 @@ class CredentialsTest {
     @Tag("long")
     void aTermOutlastsManyTokens() throws Exception {
         azure.accept(token -> Instant.now().getEpochSecond() < Long.parseLong(token));
-        try (ScriptedServer service = new ScriptedServer(
-                        200, "", asked -> """
+        try (ScriptedServer service = new ScriptedServer((request, exchange) ->
+                        reply(exchange, 200, """
                         {"access_token": "%1$d", "expires_on": "%1$d", "expires_in": "86400"}
-                        """.formatted(Instant.now().getEpochSecond() + 4));
+                        """.formatted(Instant.now().getEpochSecond() + 4)));
                 LeaseStore store = azure.connect(ofMachine(service));
                 Election election = Election.on(store)
                         .name("billing")
                         .ttl(Duration.ofSeconds(10))
                         .join();
                 Leadership leading = soon(election.lead())) {
-            eventually("eight tokens were used", () -> service.asked().size() >= 8);
+            eventually("eight tokens were used", () -> service.requests().size() >= 8);
 
             leading.term().requireValid(Duration.ZERO);
         }

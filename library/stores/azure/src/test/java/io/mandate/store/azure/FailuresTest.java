@@ -3,14 +3,20 @@ package io.mandate.store.azure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
+import io.mandate.fixtures.http.ScriptedServer;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** What a user reads when Azure does not do what it is asked for. */
 class FailuresTest {
-    private static String failureOfWrite(ScriptedServer server) {
+    private static String failureOfWrite(int status, String errorCode, String body) {
+        ScriptedServer server = new ScriptedServer((request, exchange) -> {
+            if (!errorCode.isEmpty()) {
+                exchange.getResponseHeaders().add("x-ms-error-code", errorCode);
+            }
+            ScriptedServer.reply(exchange, status, body);
+        });
         AzureBlobOptions options = AzureBlobOptions.of("account", "elections")
                 .withEndpoint(URI.create(server.url()))
                 .withCredential(AzureCredential.key("c2VjcmV0"))
@@ -27,33 +33,33 @@ class FailuresTest {
     }
 
     @Test
-    void aMissingRoleIsNamed() throws IOException {
-        assertThat(failureOfWrite(new ScriptedServer(
+    void aMissingRoleIsNamed() {
+        assertThat(failureOfWrite(
                         403,
                         "AuthorizationPermissionMismatch",
                         "<Error><Message>This request is not authorized to perform this operation.\nRequestId:1"
-                                + "</Message></Error>")))
+                                + "</Message></Error>"))
                 .startsWith("Azure container account/elections did not write a blob: AuthorizationPermissionMismatch"
                         + " (This request is not authorized to perform this operation.); ")
                 .contains("an identity the role 'Storage Blob Data Contributor' for the container");
     }
 
     @Test
-    void anOverloadedServerLeavesOpenWhetherTheWriteTookEffect() throws IOException {
-        assertThat(failureOfWrite(new ScriptedServer(503, "ServerBusy", "")))
+    void anOverloadedServerLeavesOpenWhetherTheWriteTookEffect() {
+        assertThat(failureOfWrite(503, "ServerBusy", ""))
                 .isEqualTo("Azure container account/elections did not write a blob: ServerBusy");
     }
 
     /** The status alone would be that of a blob with another version. */
     @Test
-    void anAnswerOfAnotherServerIsNoRefusal() throws IOException {
-        assertThat(failureOfWrite(new ScriptedServer(412, "", "<html>Welcome</html>")))
+    void anAnswerOfAnotherServerIsNoRefusal() {
+        assertThat(failureOfWrite(412, "", "<html>Welcome</html>"))
                 .contains("the answer 412 is not that of Azure Storage");
     }
 
     @Test
-    void aWriteWithoutAVersionIsNoSuccess() throws IOException {
-        assertThat(failureOfWrite(new ScriptedServer(201, "", ""))).contains("answered without an ETag");
+    void aWriteWithoutAVersionIsNoSuccess() {
+        assertThat(failureOfWrite(201, "", "")).contains("answered without an ETag");
     }
 
     @Test

@@ -1,8 +1,10 @@
 package io.mandate.store.azure;
 
+import static io.mandate.fixtures.http.ScriptedServer.always;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.mandate.fixtures.http.ScriptedServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,11 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Where tokens come from, by what Azure puts into the environment of a process. */
 class ManagedIdentityTest {
-    private static ScriptedServer service(long lifeSeconds) throws IOException {
-        return new ScriptedServer(
+    private static ScriptedServer service(long lifeSeconds) {
+        return new ScriptedServer(always(
                 200,
-                "",
-                "{\"token_type\":\"Bearer\",\"expires_in\":\"" + lifeSeconds + "\",\"access_token\":\"a.b-c_d\"}");
+                "{\"token_type\":\"Bearer\",\"expires_in\":\"" + lifeSeconds + "\",\"access_token\":\"a.b-c_d\"}"));
     }
 
     @Test
@@ -26,7 +27,7 @@ class ManagedIdentityTest {
             ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
 
             assertThat(identity.get().value()).isEqualTo("a.b-c_d");
-            assertThat(service.asked())
+            assertThat(service.requests())
                     .singleElement()
                     .asString()
                     .startsWith("GET /metadata/identity/oauth2/token?api-version=2018-02-01"
@@ -39,7 +40,7 @@ class ManagedIdentityTest {
     void aTokenThatTheServiceHasKeptEndsWhenItSaysAndNotAWholeLifeLater() throws IOException {
         long end = Instant.now().getEpochSecond() + 300;
         try (ScriptedServer service = new ScriptedServer(
-                200, "", "{\"access_token\":\"a\",\"expires_in\":\"86400\",\"expires_on\":\"" + end + "\"}")) {
+                always(200, "{\"access_token\":\"a\",\"expires_in\":\"86400\",\"expires_on\":\"" + end + "\"}"))) {
             ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
 
             assertThat(identity.get().end()).isEqualTo(Instant.ofEpochSecond(end));
@@ -72,7 +73,7 @@ class ManagedIdentityTest {
     void anApplicationOfAppServiceAsksTheServiceThatItsEnvironmentNames() throws IOException {
         long end = System.currentTimeMillis() / 1_000 + 3_600;
         try (ScriptedServer service = new ScriptedServer(
-                200, "", "{\"access_token\": \"a.b\", \"expires_on\": \"" + end + "\", \"resource\": \"r\"}")) {
+                always(200, "{\"access_token\": \"a.b\", \"expires_on\": \"" + end + "\", \"resource\": \"r\"}"))) {
             ManagedIdentity identity = new ManagedIdentity(Map.of(
                     "IDENTITY_ENDPOINT",
                     service.url() + "/msi/token",
@@ -82,7 +83,7 @@ class ManagedIdentityTest {
                     "me"));
 
             assertThat(identity.get().value()).isEqualTo("a.b");
-            assertThat(service.asked())
+            assertThat(service.requests())
                     .singleElement()
                     .asString()
                     .startsWith("GET /msi/token?api-version=2019-08-01&resource=https%3A%2F%2Fstorage.azure.com%2F"
@@ -106,7 +107,7 @@ class ManagedIdentityTest {
                     file.toString()));
 
             assertThat(identity.get().value()).isEqualTo("a.b-c_d");
-            assertThat(service.asked())
+            assertThat(service.requests())
                     .singleElement()
                     .asString()
                     .startsWith("POST /tenant/oauth2/v2.0/token ")
@@ -121,7 +122,7 @@ class ManagedIdentityTest {
 
     @Test
     void aRefusalNamesTheRemedy() throws IOException {
-        try (ScriptedServer service = new ScriptedServer(400, "", "{\"error\":\"Identity not found\"}")) {
+        try (ScriptedServer service = new ScriptedServer(always(400, "{\"error\":\"Identity not found\"}"))) {
             ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
 
             assertThatIllegalStateException()
@@ -146,17 +147,17 @@ class ManagedIdentityTest {
         String answer = """
                 {"former": {"access_token": "old", "expires_in": 0}, "access_token": "a\\/b", "expires_in": 3600}
                 """;
-        try (ScriptedServer service = new ScriptedServer(200, "", answer)) {
+        try (ScriptedServer service = new ScriptedServer(always(200, answer))) {
             ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
 
             assertThat(identity.get().value()).isEqualTo("a/b");
-            assertThat(service.asked()).hasSize(1);
+            assertThat(service.requests()).hasSize(1);
         }
     }
 
     @Test
     void aPageThatIsNoJsonHasNoToken() throws IOException {
-        try (ScriptedServer service = new ScriptedServer(200, "", "<p>Example: \"access_token\": \"abc\"</p>")) {
+        try (ScriptedServer service = new ScriptedServer(always(200, "<p>Example: \"access_token\": \"abc\"</p>"))) {
             ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
 
             assertThatIllegalStateException()

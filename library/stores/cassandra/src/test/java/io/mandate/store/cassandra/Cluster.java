@@ -162,21 +162,13 @@ final class Cluster implements AutoCloseable {
 
     /** Waits until a node accepts clients, which is the last thing that it does when it starts. */
     void awaitServing(int node) {
-        eventually(
-                "node " + node + " serves",
-                START,
-                () -> {
-                    if (!nodes.get(node).isAlive()) {
-                        throw new IllegalStateException("node " + node + " has ended: "
-                                + Files.readString(nodes.get(node).log()));
-                    }
-                    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(node))) {
-                        return socket.isConnected();
-                    } catch (IOException notYet) {
-                        return false;
-                    }
-                },
-                serves -> serves);
+        nodes.get(node).await("node " + node + " serves", START, () -> {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(node))) {
+                return socket.isConnected();
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
     }
 
     /** What the guide has an administrator run. */

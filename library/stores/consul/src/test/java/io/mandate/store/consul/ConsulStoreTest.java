@@ -4,32 +4,27 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.fixtures.ConsulCluster;
+import io.mandate.fixtures.http.ScriptedServer;
 import io.mandate.store.support.Json;
 import io.mandate.testkit.Answers;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -230,28 +225,15 @@ class ConsulStoreTest {
     /** As a proxy does, or another server on this port. */
     @Test
     void anAnswerOfAnotherServerIsNoAbsentRecord() throws Exception {
-        Queue<String> asked = new ConcurrentLinkedQueue<>();
-        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        other.createContext("/", exchange -> {
-            asked.add(exchange.getRequestURI() + " "
-                    + exchange.getRequestHeaders().getFirst("X-Consul-Token"));
-            byte[] page = "<html>Welcome</html>".getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, page.length);
-            exchange.getResponseBody().write(page);
-            exchange.close();
-        });
-        other.start();
-        ConsulRecords records = new ConsulRecords(ConsulOptions.of(
-                        URI.create("http://127.0.0.1:" + other.getAddress().getPort()))
-                .withToken("secret")
-                .withDatacenter("dc2"));
-        try {
+        try (ScriptedServer other = new ScriptedServer(ScriptedServer.always(200, "<html>Welcome</html>"));
+                ConsulRecords records = new ConsulRecords(ConsulOptions.of(URI.create(other.url()))
+                        .withToken("secret")
+                        .withDatacenter("dc2"))) {
             assertFailure(records.read("keys/1")).hasMessageContainingAll("Welcome", "the address of its HTTP API");
             assertFailure(records.compareAndSet("keys/1", "", "content", "")).hasMessageContaining("Welcome");
-            assertThat(asked).containsExactly("/v1/txn?consistent&dc=dc2 secret", "/v1/txn?&dc=dc2 secret");
-        } finally {
-            records.close();
-            other.stop(0);
+            assertThat(other.requests())
+                    .map(request -> request.path() + " " + request.header("X-Consul-Token"))
+                    .containsExactly("/v1/txn?consistent&dc=dc2 secret", "/v1/txn?&dc=dc2 secret");
         }
     }
 

@@ -1,18 +1,17 @@
 package io.mandate.store.consul;
 
+import static io.mandate.fixtures.http.ScriptedServer.reply;
+
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.mandate.fixtures.http.ScriptedServer;
+import io.mandate.fixtures.http.ScriptedServer.Request;
 import io.mandate.store.support.Json;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -26,22 +25,12 @@ final class EnterpriseStandIn implements AutoCloseable {
     volatile boolean leaderless;
     volatile String lastWatch = "";
 
-    private final HttpServer server;
     private final Map<String, Map<String, Value>> keysByScope = new HashMap<>();
+    private final ScriptedServer server = new ScriptedServer(this::handle);
     private long index;
 
-    EnterpriseStandIn() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/v1/txn", this::transact);
-        server.createContext("/v1/kv", exchange -> {
-            lastWatch = exchange.getRequestURI().toString();
-            answer(exchange, 404, "");
-        });
-        server.start();
-    }
-
     URI address() {
-        return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        return URI.create(server.url());
     }
 
     /** Those that have keys, as partition/namespace. */
@@ -55,13 +44,20 @@ final class EnterpriseStandIn implements AutoCloseable {
         return index;
     }
 
-    private synchronized void transact(HttpExchange exchange) throws IOException {
-        Json operations = Json.parse(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-        if (leaderless) {
-            answer(exchange, 500, "No cluster leader");
+    private synchronized void handle(Request request, HttpExchange exchange) throws IOException {
+        if (!request.path().startsWith("/v1/txn")) {
+            if (request.path().startsWith("/v1/kv")) {
+                lastWatch = request.path();
+            }
+            reply(exchange, 404, "");
             return;
         }
-        String token = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("X-Consul-Token"), "");
+        Json operations = Json.parse(request.body());
+        if (leaderless) {
+            reply(exchange, 500, "No cluster leader");
+            return;
+        }
+        String token = request.header("X-Consul-Token");
         List<String> results = new ArrayList<>();
         for (Json each : operations.elements()) {
             Json operation = each.get("KV");
@@ -74,13 +70,13 @@ final class EnterpriseStandIn implements AutoCloseable {
                         .filter(entry -> entry.getKey().startsWith(key))
                         .forEach(entry -> results.add(result(entry.getKey(), entry.getValue())));
             } else if (operation.has("Index") && Long.parseLong(operation.text("Index")) != present) {
-                answer(exchange, 409, "index is stale");
+                reply(exchange, 409, "index is stale");
                 return;
             } else {
                 results.add(result(key, new Value("", put(scope, key, operation.text("Value")))));
             }
         }
-        answer(exchange, 200, "{\"Results\":[" + String.join(",", results) + "]}");
+        reply(exchange, 200, "{\"Results\":[" + String.join(",", results) + "]}");
     }
 
     private static String first(String... names) {
@@ -92,14 +88,8 @@ final class EnterpriseStandIn implements AutoCloseable {
                 .formatted(key, value.base64(), value.index());
     }
 
-    private static void answer(HttpExchange exchange, int status, String body) throws IOException {
-        exchange.sendResponseHeaders(status, 0);
-        exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
-        exchange.close();
-    }
-
     @Override
     public void close() {
-        server.stop(0);
+        server.close();
     }
 }

@@ -23,11 +23,11 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 class FailuresTest {
     private static final DynamoDbOptions OPTIONS = DynamoDbOptions.of("mandate").withTimeout(Duration.ofSeconds(30));
 
-    private static CasStore connect(ScriptedServer server) {
+    private static CasStore connect(ScriptedTable server) {
         return Clients.records(server.address(), OPTIONS);
     }
 
-    private static String failureOfWrite(ScriptedServer server) {
+    private static String failureOfWrite(ScriptedTable server) {
         try (server;
                 CasStore store = connect(server)) {
             return failure(store.compareAndSet("keys/1", "", "content", "a test"));
@@ -36,7 +36,7 @@ class FailuresTest {
 
     @Test
     void aMissingPermissionIsNamed() throws Exception {
-        String message = failureOfWrite(new ScriptedServer()
+        String message = failureOfWrite(new ScriptedTable()
                 .refuse("PutItem", "AccessDeniedException", "User x is not authorized to perform: dynamodb:PutItem"));
 
         assertThat(message)
@@ -48,7 +48,7 @@ class FailuresTest {
 
     @Test
     void wrongCredentialsAreNamed() throws Exception {
-        assertThat(failureOfWrite(new ScriptedServer()
+        assertThat(failureOfWrite(new ScriptedTable()
                         .refuse("PutItem", "ExpiredTokenException", "The security token is expired")))
                 .contains("ExpiredTokenException (The security token is expired); correct the credentials");
     }
@@ -61,8 +61,8 @@ class FailuresTest {
         "ResourceNotFoundException, tokens begin again"
     })
     void eachErrorHasItsRemedy(String code, String remedy) throws Exception {
-        try (ScriptedServer server =
-                        new ScriptedServer().refuse("PutItem", code, "No").refuse("BatchGetItem", code, "No");
+        try (ScriptedTable server =
+                        new ScriptedTable().refuse("PutItem", code, "No").refuse("BatchGetItem", code, "No");
                 CasStore store = connect(server)) {
             assertThat(failure(store.compareAndSet("keys/1", "", "content", "a test")))
                     .contains(code, remedy);
@@ -74,8 +74,8 @@ class FailuresTest {
     @ParameterizedTest
     @CsvSource({"ProvisionedThroughputExceededException", "RequestLimitExceeded", "ExpiredTokenException"})
     void aWriteThatWasTurnedAwayIsSentAgain(String code) throws Exception {
-        try (ScriptedServer server =
-                        new ScriptedServer().refuse("PutItem", code, "No").answer("PutItem", 200, "{}");
+        try (ScriptedTable server =
+                        new ScriptedTable().refuse("PutItem", code, "No").answer("PutItem", 200, "{}");
                 CasStore store = connect(server)) {
             assertThat(store.compareAndSet("keys/1", "", "content", "a test")
                             .toCompletableFuture()
@@ -87,7 +87,7 @@ class FailuresTest {
     /** The second attempt would be refused if the first has taken effect. */
     @Test
     void aFailureOfTheServerLeavesOpenWhetherTheWriteTookEffect() throws Exception {
-        assertThat(failureOfWrite(new ScriptedServer()
+        assertThat(failureOfWrite(new ScriptedTable()
                         .answer("PutItem", 500, "{}")
                         .refuse("PutItem", "ConditionalCheckFailedException", "No")))
                 .contains("did not write an item: status 500");
@@ -95,8 +95,8 @@ class FailuresTest {
 
     @Test
     void aReadIsRepeatedAfterAFailureOfTheServer() throws Exception {
-        try (ScriptedServer server =
-                        new ScriptedServer().answer("BatchGetItem", 500, "{}").answer("BatchGetItem", 200, "{}");
+        try (ScriptedTable server =
+                        new ScriptedTable().answer("BatchGetItem", 500, "{}").answer("BatchGetItem", 200, "{}");
                 CasStore store = connect(server)) {
             assertThat(store.read("keys/1").toCompletableFuture().join().isAbsent())
                     .isTrue();
@@ -106,7 +106,7 @@ class FailuresTest {
     /** DynamoDB's Time to Live deletes only items with a number. */
     @Test
     void allAttributesAreStrings() throws Exception {
-        try (ScriptedServer server = new ScriptedServer().answer("PutItem", 200, "{}");
+        try (ScriptedTable server = new ScriptedTable().answer("PutItem", 200, "{}");
                 CasStore store = connect(server)) {
             store.compareAndSet("lease/1", "1", "2", "3").toCompletableFuture().join();
 
@@ -120,7 +120,7 @@ class FailuresTest {
 
     @Test
     void anItemWithAVersionOfAnotherTypeIsOfSomebodyElse() throws Exception {
-        try (ScriptedServer server = new ScriptedServer().answer("BatchGetItem", 200, """
+        try (ScriptedTable server = new ScriptedTable().answer("BatchGetItem", 200, """
                         {"Responses": {"mandate": [
                           {"name": {"S": "keys/1"}, "version": {"N": "1"}, "content": {"S": "c"}}]}}""");
                 CasStore store = connect(server)) {
@@ -130,13 +130,13 @@ class FailuresTest {
 
     @Test
     void aTableWithoutItsKeyOfKmsIsNamed() throws Exception {
-        assertThat(failureOfWrite(new ScriptedServer(", \"TableStatus\": \"INACCESSIBLE_ENCRYPTION_CREDENTIALS\"")))
+        assertThat(failureOfWrite(new ScriptedTable(", \"TableStatus\": \"INACCESSIBLE_ENCRYPTION_CREDENTIALS\"")))
                 .contains("has the status INACCESSIBLE_ENCRYPTION_CREDENTIALS: give DynamoDB access to its KMS key");
     }
 
     @Test
     void aTableWithReplicasIsRefused() throws Exception {
-        assertThat(failureOfWrite(new ScriptedServer(", \"Replicas\": [{\"RegionName\": \"us-east-1\"}]")))
+        assertThat(failureOfWrite(new ScriptedTable(", \"Replicas\": [{\"RegionName\": \"us-east-1\"}]")))
                 .contains("has replicas in [us-east-1]", "use a table in one region");
     }
 
@@ -149,7 +149,7 @@ class FailuresTest {
                   "UnprocessedKeys": {%s}}""";
         String left = """
                 "mandate": {"Keys": [{"name": {"S": "keys/1"}}], "ConsistentRead": true}""";
-        try (ScriptedServer server = new ScriptedServer()
+        try (ScriptedTable server = new ScriptedTable()
                         .answer("BatchGetItem", 200, answer.formatted("keys/2", left))
                         .answer("BatchGetItem", 200, answer.formatted("keys/1", ""));
                 CasStore store = connect(server)) {
@@ -164,7 +164,7 @@ class FailuresTest {
 
     @Test
     void aTableThatAnswersNothingAtAllIsNotAskedForEver() throws Exception {
-        try (ScriptedServer server = new ScriptedServer().answer("BatchGetItem", 200, """
+        try (ScriptedTable server = new ScriptedTable().answer("BatchGetItem", 200, """
                         {"Responses": {}, "UnprocessedKeys":
                           {"mandate": {"Keys": [{"name": {"S": "keys/1"}}], "ConsistentRead": true}}}""");
                 CasStore store = connect(server)) {
@@ -174,7 +174,7 @@ class FailuresTest {
 
     @Test
     void aSilentServerIsNotWaitedForEver() throws IOException {
-        try (ScriptedServer server = new ScriptedServer().answer("BatchGetItem", 200, "{}");
+        try (ScriptedTable server = new ScriptedTable().answer("BatchGetItem", 200, "{}");
                 LossyProxy proxy = new LossyProxy(server.address(), 0);
                 CasStore store = Clients.records(proxy.address(), OPTIONS.withTimeout(Duration.ofMillis(500)))) {
             eventually("the SDK has started", () -> answer(store), String::isEmpty);
@@ -201,8 +201,7 @@ class FailuresTest {
     @Test
     void aTableThatGetsReplicasLaterIsRefusedFromThenOn() throws Exception {
         AtomicLong nanos = new AtomicLong();
-        try (ScriptedServer server =
-                        new ScriptedServer().describe(", \"Replicas\": [{\"RegionName\": \"us-east-1\"}]");
+        try (ScriptedTable server = new ScriptedTable().describe(", \"Replicas\": [{\"RegionName\": \"us-east-1\"}]");
                 DynamoDbAsyncClient client = Clients.ofApplication(server.address());
                 AwsRequests<DynamoDbAsyncClient> requests = new AwsRequests<>(
                         "test",
@@ -224,7 +223,7 @@ class FailuresTest {
 
     @Test
     void anItemOfAGlobalTableOfTheOldVersionIsRefused() throws Exception {
-        try (ScriptedServer server = new ScriptedServer().answer("BatchGetItem", 200, """
+        try (ScriptedTable server = new ScriptedTable().answer("BatchGetItem", 200, """
                         {"Responses": {"mandate": [{"name": {"S": "keys/1"}, "version": {"S": "v"},
                           "content": {"S": "c"}, "aws:rep:updateregion": {"S": "us-east-1"}}]}}""");
                 CasStore store = connect(server)) {

@@ -1,9 +1,8 @@
 package io.mandate.store.jdbc;
 
-import static io.mandate.testkit.Eventually.eventually;
-
 import com.google.cloud.spanner.SpannerOptions;
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.testkit.Eventually;
 import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +11,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -141,10 +139,7 @@ final class SpannerEmulator {
         String program = ExternalTool.SPANNER_EMULATOR.path().toString();
         StoreProcess emulator = StoreProcess.start(directory -> List.of(program, "--host_port", "127.0.0.1:" + free));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(emulator)));
-        eventually("the emulator listens", () -> {
-            if (!emulator.isAlive()) {
-                throw new AssertionError("the emulator has ended: " + Files.readString(emulator.log()));
-            }
+        emulator.await("the emulator listens", Eventually.LIMIT, () -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), free)) {
                 return socket.isConnected();
             } catch (IOException notYet) {

@@ -1,8 +1,8 @@
 package io.mandate.store.jdbc;
 
-import static io.mandate.testkit.Eventually.eventually;
-
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.testkit.Eventually;
+import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ final class Unpacked {
     private static final String LIBRARIES = "usr/lib/x86_64-linux-gnu";
 
     private final Path home;
-    private final List<Process> servers = new ArrayList<>();
+    private final List<StoreProcess> servers = new ArrayList<>();
     private final Path directory = Files.createTempDirectory("mandate-jdbc");
 
     Unpacked(ExternalTool server) throws IOException {
@@ -40,13 +40,11 @@ final class Unpacked {
         return directory;
     }
 
-    private Process begin(List<String> command) throws IOException {
-        ProcessBuilder process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+    private StoreProcess begin(List<String> command) throws IOException {
+        ProcessBuilder process = new ProcessBuilder(command);
         process.environment().put("LD_LIBRARY_PATH", libraries());
         process.environment().merge("PATH", file("usr/bin"), (usual, ours) -> ours + ":" + usual);
-        return process.start();
+        return StoreProcess.start(process, log());
     }
 
     private Path log() {
@@ -60,7 +58,7 @@ final class Unpacked {
 
     /** Runs a command to its end. */
     void run(List<String> command) throws IOException, InterruptedException {
-        int code = begin(command).waitFor();
+        int code = begin(command).process().waitFor();
         if (code != 0) {
             throw new IOException(command.get(0) + " failed with " + code + ": " + output());
         }
@@ -68,20 +66,20 @@ final class Unpacked {
 
     /** Starts a server, and returns when a URL leads to it. */
     void serve(List<String> command, String url) throws IOException {
-        Process server = begin(command);
+        StoreProcess server = begin(command);
         servers.add(server);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(server)));
-        eventually("an answer at " + url, () -> answers(server, url));
+        server.await("it answers at " + url, Eventually.LIMIT, () -> answers(url));
     }
 
     /** Ends the servers as a crash does. */
     void kill() {
-        servers.forEach(server -> server.destroyForcibly().onExit().join());
+        servers.forEach(server -> server.process().destroyForcibly().onExit().join());
     }
 
     /** The server keeps its connections meanwhile, and answers nothing. */
     void whileFrozen(Callable<?> meanwhile) throws Exception {
-        whileFrozen(servers.get(0).pid(), meanwhile);
+        whileFrozen(servers.get(0).process().pid(), meanwhile);
     }
 
     static void whileFrozen(long pid, Callable<?> meanwhile) throws Exception {
@@ -93,10 +91,7 @@ final class Unpacked {
         }
     }
 
-    private boolean answers(Process server, String url) throws IOException {
-        if (!server.isAlive()) {
-            throw new IOException("the server has ended: " + output());
-        }
+    private static boolean answers(String url) {
         try {
             DriverManager.getConnection(url).close();
             return true;
@@ -105,10 +100,9 @@ final class Unpacked {
         }
     }
 
-    private void end(Process server) {
-        server.destroy();
+    private void end(StoreProcess server) {
         try {
-            server.waitFor();
+            server.stop();
             new ProcessBuilder("rm", "-rf", directory.toString()).start().waitFor();
         } catch (IOException | InterruptedException left) {
             System.err.println(directory + " is left: " + left);

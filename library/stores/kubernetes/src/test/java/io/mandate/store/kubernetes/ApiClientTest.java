@@ -1,12 +1,15 @@
 package io.mandate.store.kubernetes;
 
-import static io.mandate.store.kubernetes.FakeServer.always;
-import static io.mandate.store.kubernetes.FakeServer.reply;
+import static io.mandate.fixtures.http.ScriptedServer.always;
+import static io.mandate.fixtures.http.ScriptedServer.reply;
+import static io.mandate.store.kubernetes.ApiAnswers.optionsFor;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.store.StoreException;
+import io.mandate.fixtures.http.ScriptedServer;
+import io.mandate.testkit.LossyProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -27,10 +30,10 @@ class ApiClientTest {
     private static final Duration SHORT = Duration.ofMillis(300);
 
     @AutoClose
-    private final FakeServer server = new FakeServer(always(200, "{}"));
+    private final ScriptedServer server = new ScriptedServer(always(200, "{}"));
 
     private ApiClient client(Duration timeout, Supplier<String> token) {
-        return new ApiClient(server.options().withTimeout(timeout).withToken(token));
+        return new ApiClient(optionsFor(server).withTimeout(timeout).withToken(token));
     }
 
     private static Supplier<String> oneAfterTheOther(String... tokens) {
@@ -39,12 +42,14 @@ class ApiClientTest {
     }
 
     private List<String> tokens() {
-        return server.requests.stream().map(FakeServer.Request::authorization).toList();
+        return server.requests().stream()
+                .map(request -> request.header("Authorization"))
+                .toList();
     }
 
     private void acceptOnly(String token) {
         server.become((request, exchange) ->
-                reply(exchange, request.authorization().equals("Bearer " + token) ? 200 : 401, ""));
+                reply(exchange, request.header("Authorization").equals("Bearer " + token) ? 200 : 401, ""));
     }
 
     @Test
@@ -88,7 +93,7 @@ class ApiClientTest {
                     .hasMessageContaining("token")
                     .hasMessageContaining("aws: command not found");
         }
-        assertThat(server.requests).isEmpty();
+        assertThat(server.requests()).isEmpty();
     }
 
     /** Java's HTTP client would quote it in its exception. */
@@ -106,20 +111,20 @@ class ApiClientTest {
     void aServerThatAsksToWaitGetsTheRequestAgain() {
         server.become((request, exchange) -> {
             exchange.getResponseHeaders().set("Retry-After", "1");
-            reply(exchange, server.requests.size() == 1 ? 429 : 200, "");
+            reply(exchange, server.requests().size() == 1 ? 429 : 200, "");
         });
         try (ApiClient client = client(LONG, () -> "")) {
             assertThat(client.send(false, "PUT", "/", "{}").join().status()).isEqualTo(200);
         }
 
-        assertThat(server.requests).hasSize(2);
+        assertThat(server.requests()).hasSize(2);
     }
 
     @Test
     void aPauseThatIsAsLongAsTheTimeoutIsAddedToIt() {
         server.become((request, exchange) -> {
             exchange.getResponseHeaders().set("Retry-After", "3");
-            reply(exchange, server.requests.size() == 1 ? 429 : 200, "");
+            reply(exchange, server.requests().size() == 1 ? 429 : 200, "");
         });
         try (ApiClient client = client(Duration.ofSeconds(3), () -> "")) {
             assertThat(client.send(false, "PUT", "/", "{}").join().status()).isEqualTo(200);
@@ -153,7 +158,7 @@ class ApiClientTest {
             assertThat(client.send(false, "PUT", "/", "{}").join().status()).isEqualTo(429);
         }
 
-        assertThat(server.requests).hasSize(1);
+        assertThat(server.requests()).hasSize(1);
     }
 
     @Test
@@ -165,7 +170,7 @@ class ApiClientTest {
                     .hasMessageContaining(client.name())
                     .hasMessageContaining("300 ms");
         }
-        assertThat(server.requests).hasSize(1);
+        assertThat(server.requests()).hasSize(1);
     }
 
     /** The time limit of Java's own client ends with the head. */
@@ -189,7 +194,7 @@ class ApiClientTest {
                     .hasCauseInstanceOf(StoreException.class)
                     .hasMessageContaining("cannot be reached");
         }
-        assertThat(server.requests).hasSize(1);
+        assertThat(server.requests()).hasSize(1);
     }
 
     @Test
@@ -208,7 +213,7 @@ class ApiClientTest {
             sendAll(client, 100);
         }
 
-        assertThat(server.requests).hasSize(100);
+        assertThat(server.requests()).hasSize(100);
         assertThat(most.get()).isEqualTo(16);
     }
 
@@ -237,16 +242,16 @@ class ApiClientTest {
             await(all);
             reply(exchange, 200, "");
         });
-        try (Relay relay = new Relay(server.options().server().getPort());
-                ApiClient client = new ApiClient(KubernetesOptions.of("http://127.0.0.1:" + relay.port(), "apps")
+        try (LossyProxy proxy = new LossyProxy(server.address(), 0);
+                ApiClient client = new ApiClient(KubernetesOptions.of("http://127.0.0.1:" + proxy.port(), "apps")
                         .withTimeout(Duration.ofSeconds(3)))) {
             sendAll(client, 8);
             server.become((request, exchange) -> exchange.sendResponseHeaders(200, 0));
             CompletableFuture<Void> stream = client.stream("/", LONG, line -> {});
-            eventually("the stream has begun", () -> server.requests.size() == 9);
+            eventually("the stream has begun", () -> server.requests().size() == 9);
             server.become(always(200, ""));
 
-            relay.forgetConnections();
+            proxy.silenceConnections();
 
             assertThatThrownBy(client.send(false, "GET", "/", "")::join).hasMessageContaining("3000 ms");
             sendAll(client, 8);
@@ -261,7 +266,7 @@ class ApiClientTest {
         ApiClient client = client(LONG, () -> "");
         CompletableFuture<Answer> request = client.send(false, "GET", "/", "");
         CompletableFuture<Void> stream = client.stream("/", LONG, line -> {});
-        eventually("both requests have arrived", () -> server.requests.size() == 2);
+        eventually("both requests have arrived", () -> server.requests().size() == 2);
         assertThat(ownThreads()).isNotEmpty();
 
         client.close();

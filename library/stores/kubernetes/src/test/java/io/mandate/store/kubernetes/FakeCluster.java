@@ -1,18 +1,16 @@
 package io.mandate.store.kubernetes;
 
-import static io.mandate.store.kubernetes.FakeServer.refusal;
-import static io.mandate.store.kubernetes.FakeServer.reply;
+import static io.mandate.fixtures.http.ScriptedServer.reply;
+import static io.mandate.store.kubernetes.ApiAnswers.refusal;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
-import com.sun.net.httpserver.HttpsServer;
+import io.mandate.fixtures.http.ScriptedServer;
+import io.mandate.fixtures.http.ScriptedServer.Request;
 import io.mandate.store.support.Json;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -20,17 +18,14 @@ import javax.net.ssl.SSLParameters;
 
 /** Leases behind TLS, for users whom a test can let in and shut out at once, which a real server cannot. */
 final class FakeCluster implements AutoCloseable {
-    private final HttpsServer server =
-            HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-
-    /** Confined to the server's one thread. */
     private final Map<String, String> leases = new HashMap<>();
 
+    private final ScriptedServer server;
     private int writes;
     private volatile Predicate<String> valid = credential -> false;
 
-    FakeCluster() throws IOException {
-        server.setHttpsConfigurator(
+    FakeCluster() {
+        server = new ScriptedServer(
                 new HttpsConfigurator(
                         Certificates.trusting(TestFiles.AUTHORITY, TestFiles.SERVER, TestFiles.SERVER_KEY)) {
                     @Override
@@ -39,13 +34,12 @@ final class FakeCluster implements AutoCloseable {
                         wanted.setWantClientAuth(true);
                         parameters.setSSLParameters(wanted);
                     }
-                });
-        server.createContext("/", this::handle);
-        server.start();
+                },
+                this::handle);
     }
 
     int port() {
-        return server.getAddress().getPort();
+        return server.address().getPort();
     }
 
     /** @param credentials judges a token, or the subject of the certificate of a request without one */
@@ -60,8 +54,8 @@ final class FakeCluster implements AutoCloseable {
                 : header.replace("Bearer ", "");
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
-        String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+    private synchronized void handle(Request request, HttpExchange exchange) throws IOException {
+        String body = request.body();
         String found = leases.get(exchange.getRequestURI().getPath().replaceFirst(".*/", ""));
         if (!valid.test(credential(exchange))) {
             reply(exchange, 401, refusal("Unauthorized", "", "Unauthorized"));
@@ -91,6 +85,6 @@ final class FakeCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        server.stop(0);
+        server.close();
     }
 }

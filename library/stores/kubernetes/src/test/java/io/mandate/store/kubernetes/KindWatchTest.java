@@ -1,11 +1,13 @@
 package io.mandate.store.kubernetes;
 
-import static io.mandate.store.kubernetes.FakeServer.always;
-import static io.mandate.store.kubernetes.FakeServer.refusal;
-import static io.mandate.store.kubernetes.FakeServer.reply;
+import static io.mandate.fixtures.http.ScriptedServer.always;
+import static io.mandate.fixtures.http.ScriptedServer.reply;
+import static io.mandate.store.kubernetes.ApiAnswers.optionsFor;
+import static io.mandate.store.kubernetes.ApiAnswers.refusal;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.fixtures.http.ScriptedServer;
 import io.mandate.store.support.Json;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +17,10 @@ import org.junit.jupiter.api.Test;
 
 class KindWatchTest {
     @AutoClose
-    private final FakeServer server = new FakeServer(always(500, ""));
+    private final ScriptedServer server = new ScriptedServer(always(500, ""));
 
     @AutoClose
-    private final ApiClient api = new ApiClient(server.options());
+    private final ApiClient api = new ApiClient(optionsFor(server));
 
     private final KindWatch watch = new KindWatch(api, "/leases?labelSelector=kind%3Dkeys");
     private final AtomicInteger one = new AtomicInteger();
@@ -33,7 +35,7 @@ class KindWatchTest {
     /** Answers each request with the next text; the answer after the last one does not end. */
     private void answer(String... texts) {
         server.become((request, exchange) -> {
-            int asked = server.requests.size();
+            int asked = server.requests().size();
             if (asked <= texts.length) {
                 reply(exchange, 200, texts[asked - 1]);
             } else {
@@ -43,8 +45,8 @@ class KindWatchTest {
     }
 
     private List<String> versionsAsked(int requests) {
-        eventually("requests of the watch", () -> server.requests.size() == requests);
-        return server.requests.stream()
+        eventually("requests of the watch", () -> server.requests().size() == requests);
+        return server.requests().stream()
                 .map(request -> request.path().replaceFirst(".*resourceVersion=", ""))
                 .toList();
     }

@@ -1,13 +1,15 @@
 package io.mandate.store.kubernetes;
 
-import static io.mandate.store.kubernetes.FakeServer.always;
-import static io.mandate.store.kubernetes.FakeServer.lease;
-import static io.mandate.store.kubernetes.FakeServer.refusal;
+import static io.mandate.fixtures.http.ScriptedServer.always;
+import static io.mandate.store.kubernetes.ApiAnswers.lease;
+import static io.mandate.store.kubernetes.ApiAnswers.optionsFor;
+import static io.mandate.store.kubernetes.ApiAnswers.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
+import io.mandate.fixtures.http.ScriptedServer;
 import io.mandate.store.support.Json;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,10 +31,10 @@ class LeaseObjectsTest {
             + " \"coordination.k8s.io\" in the namespace \"apps\"";
 
     @AutoClose
-    private final FakeServer server = new FakeServer(always(500, ""));
+    private final ScriptedServer server = new ScriptedServer(always(500, ""));
 
     @AutoClose
-    private final LeaseObjects store = new LeaseObjects(server.options().withTimeout(Duration.ofSeconds(30)));
+    private final LeaseObjects store = new LeaseObjects(optionsFor(server).withTimeout(Duration.ofSeconds(30)));
 
     private CompletionStage<VersionedRecord> read() {
         return store.read("keys/1");
@@ -109,7 +111,7 @@ class LeaseObjectsTest {
     void aDeletedLeaseIsNotBroughtBack() {
         server.become(always(200, lease(CREATED, CONTENT, "content")));
         assertThat(get(write(PRESENT))).contains(PRESENT);
-        assertThat(Json.parse(server.requests.get(0).body()).text("metadata", "uid"))
+        assertThat(Json.parse(server.requests().get(0).body()).text("metadata", "uid"))
                 .isEqualTo("b6dd");
 
         server.become(always(201, lease(CREATED, CONTENT, "content")));
@@ -128,7 +130,7 @@ class LeaseObjectsTest {
 
         assertFails(write(PRESENT)).hasMessageContainingAll(status + "", message);
         assertFails(write("")).hasMessageContaining(message);
-        assertThat(server.requests).hasSize(2);
+        assertThat(server.requests()).hasSize(2);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.fixtures.KubeApiServer;
 import io.mandate.store.support.Json;
+import io.mandate.testkit.LossyProxy;
 import io.mandate.testkit.StoreProcess;
 import java.io.File;
 import java.io.IOException;
@@ -125,7 +126,8 @@ abstract class SameUserAsKubectl {
     /** Nothing listens at the server's address: only the proxy leads to it. */
     @Test
     void throughAProxy() throws IOException {
-        try (Relay proxy = Relay.tunnel(cluster.address().getPort())) {
+        try (LossyProxy proxy = new LossyProxy(cluster.address(), 0)) {
+            proxy.grantTunnels();
             files.write(
                     "server: 'https://127.0.0.1:" + StoreProcess.freePort()
                             + "', certificate-authority: ca.crt, proxy-url: 'http://127.0.0.1:" + proxy.port() + "'",

@@ -13,6 +13,7 @@ import io.mandate.election.Term;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.testkit.GuardConformance;
+import io.mandate.testkit.LossyProxy;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,12 +30,14 @@ class MongoDocumentGuardTest extends GuardConformance<Document> {
     private final String id = Shared.freshName();
     private final Term term = StoppedTerm.of("prices", "a", 1);
 
-    private @Nullable AnswerLosingRelay relay;
+    private MongoClient client = Shared.CLIENT;
+    private @Nullable LossyProxy proxy;
 
     @AfterEach
-    void closeRelay() throws IOException {
-        if (relay != null) {
-            relay.close();
+    void closeProxy() throws IOException {
+        if (proxy != null) {
+            client.close();
+            proxy.close();
         }
     }
 
@@ -56,8 +59,9 @@ class MongoDocumentGuardTest extends GuardConformance<Document> {
 
     @Override
     protected Guard<Document> openLosingAnAnswer() throws IOException {
-        relay = new AnswerLosingRelay("insert");
-        return MongoDocumentGuard.on(documents(relay.client("&retryWrites=false")), id);
+        proxy = Shared.losingAnswerTo("insert");
+        client = Shared.client(proxy, "&retryWrites=false");
+        return MongoDocumentGuard.on(documents(client), id);
     }
 
     @Override

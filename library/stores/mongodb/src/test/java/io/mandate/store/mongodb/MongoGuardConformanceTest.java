@@ -7,6 +7,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import io.mandate.election.guard.Guard;
 import io.mandate.testkit.GuardConformance;
+import io.mandate.testkit.LossyProxy;
 import java.io.IOException;
 import java.util.List;
 import org.bson.Document;
@@ -19,12 +20,13 @@ class MongoGuardConformanceTest extends GuardConformance<ClientSession> {
     private final Ledger ledger = new Ledger();
     private MongoClient client = Shared.CLIENT;
 
-    private @Nullable AnswerLosingRelay relay;
+    private @Nullable LossyProxy proxy;
 
     @AfterEach
-    void closeRelay() throws IOException {
-        if (relay != null) {
-            relay.close();
+    void closeProxy() throws IOException {
+        if (proxy != null) {
+            client.close();
+            proxy.close();
         }
     }
 
@@ -47,8 +49,8 @@ class MongoGuardConformanceTest extends GuardConformance<ClientSession> {
 
     @Override
     protected Guard<ClientSession> openLosingAnAnswer() throws IOException {
-        relay = new AnswerLosingRelay("commitTransaction");
-        client = relay.client("");
+        proxy = Shared.losingAnswerTo("commitTransaction");
+        client = Shared.client(proxy, "");
         return open();
     }
 

@@ -12,6 +12,7 @@ import com.mongodb.spi.dns.DnsClient;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasStore;
+import io.mandate.testkit.LossyProxy;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,16 +86,16 @@ class MongoStoreTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aWriteThatTheApplicationsClientRepeatsIsNoRefusal(boolean exists) throws Exception {
-        try (AnswerLosingRelay relay = new AnswerLosingRelay("updates");
+        try (LossyProxy proxy = Shared.losingAnswerTo("updates");
+                MongoClient repeating = Shared.client(proxy, "&retryWrites=true");
                 CasStore direct = new MongoRecords(() -> Shared.CLIENT, options)) {
             String version = exists
                     ? Shared.get(direct.compareAndSet(RECORD, "", "first", "")).orElseThrow()
                     : "";
-            MongoClient repeating = relay.client("&retryWrites=true");
             try (CasStore records = new MongoRecords(() -> repeating, options)) {
                 Optional<String> written = Shared.get(records.compareAndSet(RECORD, version, "second", ""));
 
-                assertThat(relay.hasLostAnAnswer()).isTrue();
+                assertThat(proxy.hasLostAnAnswer()).isTrue();
                 assertThat(written).contains(Shared.get(direct.read(RECORD)).version());
             }
         }

@@ -4,13 +4,14 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.fixtures.MongoReplicaSet;
+import io.mandate.testkit.LossyProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 
@@ -21,6 +22,8 @@ final class Shared {
 
     static final MongoReplicaSet SET = start();
     static final MongoClient CLIENT = MongoClients.create(SET.address("app") + "&w=majority");
+
+    private static final Random NAMES = new Random(1);
 
     private Shared() {}
 
@@ -42,7 +45,7 @@ final class Shared {
     }
 
     static String freshName() {
-        return "n" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+        return "n" + Long.toHexString(NAMES.nextLong());
     }
 
     static MongoRecords records(String address, Duration timeout) {
@@ -56,6 +59,17 @@ final class Shared {
     /** A client whose requests {@link #fail} can tell from all others. */
     static MongoClient client(String name, String options) {
         return MongoClients.create(SET.address("app") + "&appName=" + name + options);
+    }
+
+    /** Returns a proxy to the primary that loses the answer to the first command with this name. */
+    static LossyProxy losingAnswerTo(String command) throws IOException {
+        LossyProxy proxy = LossyProxy.to(SET.port(SET.primary()));
+        proxy.loseAnswerTo(request -> request.contains(command + "\0"));
+        return proxy;
+    }
+
+    static MongoClient client(LossyProxy proxy, String options) {
+        return MongoClients.create("mongodb://127.0.0.1:" + proxy.port() + "/?directConnection=true" + options);
     }
 
     /**

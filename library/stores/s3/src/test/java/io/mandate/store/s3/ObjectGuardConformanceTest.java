@@ -7,6 +7,7 @@ import io.mandate.election.guard.http.Content;
 import io.mandate.election.guard.http.ObjectDraft;
 import io.mandate.election.guard.http.ObjectGuard;
 import io.mandate.testkit.GuardConformance;
+import io.mandate.testkit.LossyProxy;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,7 +23,7 @@ class ObjectGuardConformanceTest extends GuardConformance<ObjectDraft> {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
     private final String path = S3Server.BUCKET + "/ledgers/" + UUID.randomUUID();
-    private @Nullable FirstWriteUnanswered relay;
+    private @Nullable LossyProxy proxy;
 
     private static ObjectGuard guard(URI object) {
         return ObjectGuard.on(CLIENT)
@@ -38,14 +39,15 @@ class ObjectGuardConformanceTest extends GuardConformance<ObjectDraft> {
 
     @Override
     protected Guard<ObjectDraft> openLosingAnAnswer() throws IOException {
-        relay = new FirstWriteUnanswered(SERVER.address());
-        return guard(URI.create(Clients.url(relay.address()) + "/" + path));
+        proxy = new LossyProxy(SERVER.address(), 0);
+        proxy.loseAnswerTo(request -> request.startsWith("PUT "));
+        return guard(URI.create(Clients.url(proxy.address()) + "/" + path));
     }
 
     @AfterEach
-    void closeRelay() throws IOException {
-        if (relay != null) {
-            relay.close();
+    void closeProxy() throws IOException {
+        if (proxy != null) {
+            proxy.close();
         }
     }
 

@@ -1,8 +1,7 @@
 package io.mandate.store.s3;
 
-import static io.mandate.testkit.Eventually.eventually;
-
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.testkit.Eventually;
 import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,10 +69,7 @@ final class UnsafeServer implements AutoCloseable {
     }
 
     void createBucket(S3AsyncClient client) {
-        eventually("the server has a bucket", () -> {
-            if (!process.isAlive()) {
-                throw new IllegalStateException("the server has ended: " + Files.readString(process.log()));
-            }
+        process.await("the server has a bucket", Eventually.LIMIT, () -> {
             return client.createBucket(request -> request.bucket(S3Server.BUCKET))
                     .handle((created, notYet) -> notYet == null)
                     .join();

@@ -3,19 +3,15 @@ package io.mandate.store.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.mandate.fixtures.http.ScriptedServer;
+import io.mandate.fixtures.http.ScriptedServer.Request;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -27,22 +23,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HttpRequestsTest {
     private static final int ROUNDS = Integer.getInteger("rounds", 20);
 
-    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final ScriptedServer server = new ScriptedServer(ScriptedServer.always(404, ""));
     private final HttpRequests requests =
             new HttpRequests("the store", "test", Duration.ofSeconds(60), null, failure -> "");
-
-    HttpRequestsTest() throws IOException {
-        server.start();
-    }
 
     @AfterEach
     void close() {
         requests.close();
-        server.stop(0);
+        server.close();
     }
 
     private CompletableFuture<HttpResponse<String>> ask(boolean forLease, String path) {
-        URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
+        URI address = URI.create(server.url() + path);
         return requests.ask(
                 forLease,
                 () -> HttpRequest.newBuilder(address)
@@ -52,8 +44,11 @@ class HttpRequestsTest {
 
     @Test
     void aLeaseDoesNotWaitForOtherRecordsAndClosingFailsThoseThatWait() {
-        server.createContext("/keys", exchange -> {});
-        server.createContext("/lease", exchange -> exchange.sendResponseHeaders(204, -1));
+        server.become((request, exchange) -> {
+            if (request.path().equals("/lease")) {
+                ScriptedServer.reply(exchange, 204, "");
+            }
+        });
         List<CompletableFuture<HttpResponse<String>>> others =
                 IntStream.range(0, 40).mapToObj(i -> ask(false, "/keys")).toList();
 
@@ -68,10 +63,7 @@ class HttpRequestsTest {
     @ParameterizedTest
     @CsvSource({"503, no leader, false", "503, no leader, true", "403, '', false"})
     void theConnectionToAnUnfitServerIsNotUsedAgain(int status, String text, boolean chunked) {
-        List<InetSocketAddress> connections = new CopyOnWriteArrayList<>();
-        server.createContext("/", exchange -> {
-            connections.add(exchange.getRemoteAddress());
-            exchange.getRequestBody().readAllBytes();
+        server.become((request, exchange) -> {
             exchange.sendResponseHeaders(status, text.isEmpty() ? -1 : chunked ? 0 : text.length());
             exchange.getResponseBody().write(text.getBytes(StandardCharsets.UTF_8));
             exchange.close();
@@ -82,6 +74,7 @@ class HttpRequestsTest {
             assertThat(answer.body()).isEqualTo(text);
         }
         // The system may give a port again.
-        assertThat(Set.copyOf(connections)).hasSizeGreaterThan(ROUNDS / 2);
+        assertThat(server.requests().stream().map(Request::clientPort).distinct())
+                .hasSizeGreaterThan(ROUNDS / 2);
     }
 }
