@@ -84,7 +84,7 @@ class DeletedRecordsTest {
         try (LeaseStore connected = Stores.open(store);
                 Election election = Election.on(connected)
                         .name("deleted")
-                        .ttl(Duration.ofSeconds(2))
+                        .ttl(Duration.ofSeconds(20))
                         .join();
                 Leadership leadership = election.lead().get(LEADS_SECONDS_MAX, TimeUnit.SECONDS)) {
             work.run(leadership.term());

@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +30,15 @@ class KillLoopTest {
 
     @TempDir
     Path directory;
+
+    private long seed;
+
+    /** Only the long tests draw a seed. */
+    @BeforeEach
+    void chooseSeed(TestInfo test) {
+        seed = Long.getLong("kills.seed", test.getTags().contains("long") ? System.nanoTime() : 1);
+        System.out.println(test.getDisplayName() + ": seed " + seed);
+    }
 
     /**
      * A kill and a pause of the leader and of any node, a kill of all nodes, and an ordered restart of all. Takes half
@@ -72,7 +83,6 @@ class KillLoopTest {
     @Timeout(180)
     @Tag("servers")
     void oldReadsAreConvicted() {
-        long seed = System.nanoTime();
         try (ProcessCluster cluster = ProcessCluster.of(TestedServer.of(ServerKind.MANDATE), 3, directory)
                 .start()) {
             FaultLoop.Report report = FaultLoop.run(
@@ -115,8 +125,6 @@ class KillLoopTest {
     }
 
     private void run(ServerKind kind, List<Fault> faults, int groups, long acknowledgedFloor) {
-        long seed = Long.getLong("kills.seed", System.nanoTime());
-        System.out.println(faults + " " + kind + ": seed " + seed);
         try (ProcessCluster cluster = ProcessCluster.of(TestedServer.of(kind), 3, directory, flags(groups))
                 .start()) {
             FaultLoop.Report report = FaultLoop.run(

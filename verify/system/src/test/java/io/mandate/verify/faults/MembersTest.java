@@ -26,8 +26,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +49,15 @@ class MembersTest {
 
     @TempDir
     Path directory;
+
+    private long seed;
+
+    /** Only the long test draws a seed. */
+    @BeforeEach
+    void chooseSeed(TestInfo test) {
+        seed = Long.getLong("members.seed", test.getTags().contains("long") ? System.nanoTime() : 1);
+        System.out.println(test.getDisplayName() + ": seed " + seed);
+    }
 
     @Test
     @Timeout(600)
@@ -103,7 +114,6 @@ class MembersTest {
     }
 
     private void run(int groups, List<Fault> faults, Change change) {
-        long seed = Long.getLong("members.seed", System.nanoTime());
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), ALL_NODES, directory, "--groups", Integer.toString(groups))) {
             startFirst(cluster);

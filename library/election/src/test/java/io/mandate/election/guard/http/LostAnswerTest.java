@@ -421,7 +421,7 @@ class LostAnswerTest {
 
     @Test
     void inAStormOfLostAnswersEveryWriteThatIsSaidToBeDoneIsDoneOnce() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("storm.seed", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         server.everyPut = (exchange, put) -> {

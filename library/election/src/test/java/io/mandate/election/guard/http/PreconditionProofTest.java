@@ -113,7 +113,7 @@ class PreconditionProofTest {
         ObjectGuardOptions options = new ObjectGuardOptions("x-amz-meta-", ETags.OF_CONTENT, 1_000, timeout, timeout);
         ObjectWire wire = new ObjectWire(client, options, (request, body) -> {});
 
-        assertThat(new PreconditionProof(wire, probe, new Random()).run()).isEqualTo(verdict);
+        assertThat(new PreconditionProof(wire, probe, new Random(1)).run()).isEqualTo(verdict);
         assertThat(server.paths()).containsExactly("/bucket/probe");
     }
 

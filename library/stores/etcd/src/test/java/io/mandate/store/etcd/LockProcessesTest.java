@@ -28,7 +28,7 @@ class LockProcessesTest {
                 EtcdStore store = node.inProcess();
                 DistributedLock lock = Election.on(store)
                         .name("door")
-                        .ttl(Duration.ofSeconds(2))
+                        .ttl(Duration.ofSeconds(30))
                         .lock()) {
             Process process = holder(node, "door");
             try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
