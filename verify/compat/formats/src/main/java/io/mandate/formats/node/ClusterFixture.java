@@ -142,8 +142,9 @@ public final class ClusterFixture {
         whenHealthy(() -> root.cluster()
                 .memberRemove(MemberRemoveRequest.newBuilder().setID(removed).build()));
         cluster.stop("c");
-        addMember(root, FixtureNodes.LEARNER, true);
         writeKeys(root, 2);
+        // Nobody knows the version of a member that has never started, so the batches have format 1 from here on.
+        addMember(root, FixtureNodes.LEARNER, true);
         writeKeys(root.inGroup(1), 2);
         raiseAlarm(root.inGroup(1));
         return root;

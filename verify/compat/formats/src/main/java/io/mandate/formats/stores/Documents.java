@@ -10,6 +10,7 @@ import io.mandate.fixtures.MongoReplicaSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.TreeSet;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
@@ -62,7 +63,9 @@ public final class Documents implements Saved {
                 .asMap()
                 .forEach((name, documents) -> documents
                         .getAsJsonArray()
-                        .forEach(document -> collection(name).insertOne(Document.parse(document.toString()))));
+                        .forEach(document -> collection(name)
+                                .withDocumentClass(BsonDocument.class)
+                                .insertOne(BsonDocument.parse(document.toString()))));
     }
 
     @Override
