@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DevToolsTest {
     /** Reports that one of two tests has run, and the other was skipped. */
     private static final String MAVEN = """
-            mkdir -p verify/system/target && echo classes.jar >verify/system/target/class-path
+            mkdir -p verify/simulation/target && echo classes.jar >verify/simulation/target/class-path
             echo "mvn $*"
             while [ $# -gt 1 ]; do
                 [ "$1" != -pl ] || module=$2

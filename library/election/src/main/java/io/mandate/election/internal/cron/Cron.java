@@ -17,7 +17,11 @@ public record Cron(CronFields fields, ZoneId zone) implements UnaryOperator<Inst
     /** Every date falls on every day of the week within 40 years, even the 29th of February around 2100. */
     private static final int YEARS_MAX = 41;
 
-    /** @throws IllegalArgumentException if the expression is malformed, or no day matches it */
+    /**
+     * Parses an expression.
+     *
+     * @throws IllegalArgumentException if the expression is malformed, or no day matches it
+     */
     public static Cron parse(String expression, ZoneId zone) {
         CronFields fields = CronFields.parse(expression);
         LocalDateTime from = LocalDateTime.ofEpochSecond(0, 0, ZoneOffset.UTC);

@@ -4,6 +4,7 @@ import io.mandate.election.ScheduleHealth;
 import io.mandate.election.ScheduledWork;
 import io.mandate.election.internal.schedule.JobRules;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -25,6 +26,10 @@ record Job(
 
     String name() {
         return settings.name();
+    }
+
+    Shown state() {
+        return Objects.requireNonNull(shown.get());
     }
 
     void show(ScheduleHealth.State state, String waitsFor, Optional<Instant> slot) {

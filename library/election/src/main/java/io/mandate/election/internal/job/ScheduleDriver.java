@@ -93,7 +93,7 @@ public final class ScheduleDriver {
     public ScheduleHealth health() {
         Shown now = closed.isDone() || election.isClosed()
                 ? new Shown(State.CLOSED, "nothing: it is closed", Optional.empty())
-                : job.shown().get();
+                : job.state();
         String storeFailure = reports.storeFailure();
         if (now.state() == State.CAMPAIGNING && storeFailure.isEmpty()) {
             storeFailure = election.loop().lastFailure();
@@ -141,7 +141,7 @@ public final class ScheduleDriver {
             becomeReady();
             return;
         }
-        reports.held(job.shown().get().waitsFor());
+        reports.held(job.state().waitsFor());
         if (settings.enabled()) {
             settings.ready()
                     .whenComplete((unused, failure) -> scheduler.execute(() -> {

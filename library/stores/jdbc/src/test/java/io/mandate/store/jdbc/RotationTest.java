@@ -118,8 +118,8 @@ class RotationTest {
         assertThatThrownBy(this::byFile).hasMessageContainingAll(file.toString(), "cannot be read");
         Files.writeString(file, "\nfirst");
         assertThatThrownBy(this::byFile).hasMessageContaining("empty first line");
-        Files.writeString(file, "first", StandardCharsets.UTF_16);
-        assertThatThrownBy(this::byFile).hasMessageContaining("not in UTF-8");
+        Files.writeString(file, "fïrst", StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(this::byFile).hasMessageContaining("not UTF-8");
         Files.writeString(file, "x".repeat(65_537));
         assertThatThrownBy(this::byFile).hasMessageContaining("more than 65536 bytes");
         assertThatThrownBy(() -> byFile(Map.of("MANDATE_JDBC_PASSWORD_FILE", "f", "MANDATE_JDBC_PASSWORD", "p")))

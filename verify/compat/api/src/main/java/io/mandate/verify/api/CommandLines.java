@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodNode;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -153,11 +155,8 @@ final class CommandLines {
      * that a node ignores today may be served later, so both kinds have the same description.
      */
     private void addNamesOfEtcd(Build build) throws ReflectiveOperationException {
-        for (OptionSpec served : Main.commandLine()
-                .getSubcommands()
-                .get("server")
-                .getCommandSpec()
-                .options()) {
+        CommandLine server = Main.commandLine().getSubcommands().get("server");
+        for (OptionSpec served : Objects.requireNonNull(server).getCommandSpec().options()) {
             offers.add(ACCEPTED, served.longestName().replace("--experimental-", "--"), ANY_VALUE);
         }
         for (Object flag : table(build, "EtcdFlag", "ALL")) {

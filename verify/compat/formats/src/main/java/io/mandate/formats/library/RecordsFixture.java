@@ -33,7 +33,11 @@ public final class RecordsFixture {
         return fixtures.resolve(kind.lowerCase() + "-expected.txt");
     }
 
-    /** @param crashedTtl that of the leader of {@code crashed}, unless the store allows only longer ones */
+    /**
+     * Writes the records of one kind of store, and what they are expected to say.
+     *
+     * @param crashedTtl that of the leader of {@code crashed}, unless the store allows only longer ones
+     */
     public static void write(RecordServer.Kind kind, Path fixtures, Path scratch, Duration crashedTtl)
             throws Exception {
         try (RecordServer server = kind.start(scratch);
