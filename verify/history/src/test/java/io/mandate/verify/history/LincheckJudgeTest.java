@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The translation for Lincheck neither hides a violation nor invents one. */
+@Tag("slow")
 class LincheckJudgeTest {
     private static final int SEEDS = 300;
 

@@ -20,7 +20,7 @@ class SweepTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("slow")
     void eachKindHasALineOfTotals() {
         assertThat(sweep("all 7 2")).isEqualTo(Replay.HELD);
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
@@ -37,7 +37,7 @@ class SweepTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("slow")
     void seedsOfTheServerCountTheFaultsThatTookEffect() {
         assertThat(sweep("store 1 30 damage")).isEqualTo(Replay.HELD);
         assertThat(sweep("raft 1 10")).isEqualTo(Replay.HELD);

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Does what "If somebody deletes the records" in docs/library/stores/index.md says, for each guard. */
-@Tag("integration")
 @Timeout(120)
+@Tag("slow")
 class DeletedRecordsTest {
     private static final long LEADS_SECONDS_MAX = 60;
 

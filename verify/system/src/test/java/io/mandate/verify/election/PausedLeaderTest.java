@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A leader is stopped between its last check and its write. When it wakes, each guard refuses the write; without a
  * guard, the resource accepts it. {@code ./dev test PausedLeaderTest#METHOD} also runs the long tests.
  */
-@Tag("integration")
+@Tag("slow")
 class PausedLeaderTest {
     @TempDir
     private static Path directory;

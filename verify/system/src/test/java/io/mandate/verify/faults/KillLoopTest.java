@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * No acknowledged write is lost, applied twice or seen out of order, whichever node is killed. {@code ./dev test
  * KillLoopTest#METHOD} also runs the long tests; {@code -Dkills.seed} and {@code -Dkills} set their seed and length.
  */
-@Tag("integration")
+@Tag("slow")
 class KillLoopTest {
     private static final int CLIENTS = 64;
     private static final int KEYS = 300;

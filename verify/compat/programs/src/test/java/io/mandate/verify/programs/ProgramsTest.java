@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each program prints what its file in "expected" says: on today's jars, and on those of the releases. */
-@Tag("integration")
+@Tag("slow")
 class ProgramsTest {
     private static EmbeddedPostgres postgres;
 
