@@ -9,6 +9,7 @@ import io.mandate.election.store.StoreException;
 import io.mandate.store.support.Json;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,9 +126,12 @@ class KubeconfigTest {
         files.write(SERVER, PLUGIN + ", args: [billing], env: [{name: PROFILE, value: test}]}");
 
         KubernetesOptions options = files.options();
+        // Google Cloud's kubectl has run the plugin too, to choose the version that fits the server.
+        Path runs = files.directory().resolve("plugin.runs");
+        Files.delete(runs);
 
         assertThat(List.of(options.token().get(), options.token().get())).containsOnly("billing-test");
-        assertThat(files.directory().resolve("plugin.runs")).hasContent("\n");
+        assertThat(runs).doesNotExist();
     }
 
     private Plugin plugin() {
