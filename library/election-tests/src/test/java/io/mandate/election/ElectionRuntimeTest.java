@@ -175,7 +175,7 @@ class ElectionRuntimeTest {
 
     /** As when an application server undeploys an application that brings the library with it. */
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void theClassLoaderOfTheLibraryCanBeUnloadedAfterClosing() throws Exception {
         WeakReference<ClassLoader> unloaded = new WeakReference<>(useInAClassLoader());
         assertThat(new LastLinked("")).isEqualTo(new LastLinked("")).hasSameHashCodeAs(new LastLinked(""));

@@ -4,7 +4,7 @@ import io.mandate.election.store.LeaseStore;
 import org.junit.jupiter.api.Tag;
 
 /** A connection that is not paused passes the conformance suite. */
-@Tag("servers")
+@Tag("slow")
 class PausableStoreConformanceTest extends StoreConformance {
     private final InMemoryStore memory = SimulatedStore.inMemory();
 

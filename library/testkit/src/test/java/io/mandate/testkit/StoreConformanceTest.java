@@ -168,7 +168,7 @@ class StoreConformanceTest {
 
     @ParameterizedTest
     @MethodSource("convictions")
-    @Tag("servers")
+    @Tag("slow")
     void everyPlantedFaultIsDetected(Conviction conviction) throws Exception {
         for (String check : conviction.checks) {
             assertThat(run(check, conviction.breaking))

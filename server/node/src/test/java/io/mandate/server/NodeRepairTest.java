@@ -209,7 +209,7 @@ class NodeRepairTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void everyFileIsRepairedWhateverTheFlagsSay() throws Exception {
         startClusterWithAKey();
         assertRepaired(data -> flip(data.resolve("identity")), alone("n3"));

@@ -16,7 +16,7 @@ class RangeIndexTest {
     private record Entry(KeyRange keys, int value) {}
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void findsExactlyTheRangesThatALinearScanFinds() {
         for (long seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);

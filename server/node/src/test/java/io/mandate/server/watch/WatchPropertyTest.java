@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random histories, watchers and sinks; every message is compared with the full list of events (S5). */
-@Tag("servers")
+@Tag("slow")
 class WatchPropertyTest {
     private static final int SEEDS = 1_500;
     private static final int STEPS = 120;

@@ -46,7 +46,7 @@ class KillLoopTest {
      */
     @Test
     @Timeout(600)
-    @Tag("servers")
+    @Tag("long")
     void faultsOfEachKindUnderLoadLoseNothingAndTellNothingOld() {
         run(
                 ServerKind.MANDATE,
@@ -81,7 +81,7 @@ class KillLoopTest {
     /** Plants old reads, to show that the checker detects them. */
     @Test
     @Timeout(180)
-    @Tag("servers")
+    @Tag("long")
     void oldReadsAreConvicted() {
         try (ProcessCluster cluster = ProcessCluster.of(TestedServer.of(ServerKind.MANDATE), 3, directory)
                 .start()) {

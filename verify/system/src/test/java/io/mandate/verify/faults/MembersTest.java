@@ -61,6 +61,7 @@ class MembersTest {
 
     @Test
     @Timeout(600)
+    @Tag("long")
     void aClusterGrowsAndReplacesMembersUnderLoad() {
         run(2, List.of(), this::growAndReplace);
     }

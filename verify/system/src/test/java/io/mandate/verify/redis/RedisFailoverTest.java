@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Convicts Redis: after a failover it gives out fencing tokens for the second time. Valkey replicates in the same way.
  * The guide "docs/library/stores/redis.md" is based on this test.
  */
-@Tag("servers")
+@Tag("long")
 class RedisFailoverTest {
     @TempDir
     private static Path directory;

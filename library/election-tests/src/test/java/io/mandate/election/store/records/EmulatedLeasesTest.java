@@ -361,7 +361,7 @@ class EmulatedLeasesTest {
 
     /** Locks that are named by an id come and go. */
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void recordsDoNotGrowWithTheNamesThatCameAndWent() {
         for (int i = 0; i < 100_000; i++) {
             Entry entry = ((CasResult.Written) get(holder.compareAndSet("locks/" + i + "/k", 0, "v", 0))).entry();

@@ -41,7 +41,7 @@ class FileWriterProcessesTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void everyAcknowledgedIncrementOfSeveralProcessesIsThere() throws Exception {
         int times = 40;
         List<WriterChild> children = new ArrayList<>();
@@ -63,7 +63,7 @@ class FileWriterProcessesTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aKilledWriterLeavesWhatWasAcknowledgedOrOneMore() throws Exception {
         killWriters(5);
     }
@@ -122,7 +122,7 @@ class FileWriterProcessesTest {
     @EnumSource(
             value = WriteStep.class,
             names = {"LINKED", "OVERTAKEN", "COPY_LOOKED", "COPY_FORCED"})
-    @Tag("servers")
+    @Tag("slow")
     void aLeaderThatWasStoppedAfterItsWriteUndoesNothing(WriteStep step) throws Exception {
         FilesForTests.increment(file, FixedTerm.of(1));
         try (WriterChild stale = WriterChild.start(directory, "stop", path.toString(), "5", step.name())) {
@@ -148,7 +148,7 @@ class FileWriterProcessesTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aVersionIsForcedBeforeItIsNamedAndItsNameBeforeItIsAcknowledged() throws Exception {
         assertThat(Path.of("/usr/bin/strace"))
                 .as("strace is not installed: run verify/servers/install")

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("servers")
+@Tag("slow")
 class InterleavedWritersTest {
     @TempDir
     private Path directory;

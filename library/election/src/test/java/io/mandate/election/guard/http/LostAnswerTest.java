@@ -209,7 +209,7 @@ class LostAnswerTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aServerThatNeverAnswersLeavesTheOutcomeUnknown() throws Exception {
         server.everyPut = DROP;
 
@@ -242,7 +242,7 @@ class LostAnswerTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aServerThatIsNotThereWasCertainlyNotWrittenTo() {
         server.close();
 
@@ -252,7 +252,7 @@ class LostAnswerTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aConflictIsTriedAgainAndForEverIsTooOften() throws Exception {
         server.faults.addAll(List.of(status(409), status(409), status(404), status(412)));
         guard.update(term, ObjectGuardTest::plusOne);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Names are taken as they are written; only if nothing is called so, as the database stores what is not quoted. */
 @ParameterizedClass
 @EnumSource(Database.class)
-@Tag("servers")
+@Tag("slow")
 @Timeout(120)
 class IdentifierTest {
     private static final Term TERM = FixedTerm.of(3);

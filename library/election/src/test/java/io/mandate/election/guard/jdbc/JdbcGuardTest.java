@@ -224,7 +224,7 @@ class JdbcGuardTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void conflictsWithoutEndAreGivenUp() throws SQLException {
         AtomicInteger runs = new AtomicInteger();
         assertThatThrownBy(() -> guard("invoices").update(TERM, connection -> {
@@ -288,7 +288,7 @@ class JdbcGuardTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aWriteThatWaitsForItselfThroughAnotherGuardSaysSo() throws SQLException {
         JdbcGuard second = JdbcGuard.on(dataSource)
                 .resource("invoices")

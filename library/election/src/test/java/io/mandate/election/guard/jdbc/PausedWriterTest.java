@@ -150,7 +150,7 @@ class PausedWriterTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aSuccessorGivesUpAfterTheLockTimeout() throws Exception {
         guard(dataSource).update(FixedTerm.of(1), connection -> effect(connection, 0, 0));
         Pause pause = new Pause(Pause.Point.AFTER_FENCE);

@@ -59,7 +59,7 @@ class PlanPropertyTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void everyPlanOfEveryHistoryIsBalancedAndMovesLeast() {
         assertHistoriesHold(Planner::next, SEEDS);
     }

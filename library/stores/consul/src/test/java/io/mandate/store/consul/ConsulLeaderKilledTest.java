@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("servers")
+@Tag("long")
 class ConsulLeaderKilledTest extends ElectionFailoverConformance {
     @RegisterExtension
     static final ConsulCluster CLUSTER = new ConsulCluster(3);

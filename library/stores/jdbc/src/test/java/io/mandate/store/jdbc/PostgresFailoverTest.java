@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 
 /** With asynchronous replication: each failover loses what was acknowledged since the connection was opened. */
-@Tag("servers")
+@Tag("long")
 class PostgresFailoverTest extends FailoverConformance {
     @SuppressWarnings("NullAway.Init") // JUnit calls start() first.
     private PostgresReplicas servers;

@@ -6,7 +6,7 @@ import io.mandate.testkit.ElectionFailoverConformance;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 
-@Tag("servers")
+@Tag("long")
 class ZooKeeperLeaderKilledTest extends ElectionFailoverConformance {
     @AutoClose
     private static final Ensemble ENSEMBLE = Ensemble.start(3);

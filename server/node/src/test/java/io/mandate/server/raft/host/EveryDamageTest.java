@@ -261,7 +261,7 @@ class EveryDamageTest {
 
     /** Each kind of damage near the start of each kind of file, on a member of a running cluster. */
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void theClusterRepairsEachFile() throws IOException {
         cluster.put(0, "k", "while it was down");
         for (String pattern : List.of("identity", "members", "log.*", "snapshots.*")) {

@@ -117,7 +117,7 @@ class GroupsTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aRestartedNodeRegainsItsGroupsAndTheWritesItMissed() {
         try (TestCluster cluster = cluster(GROUPS).startAll()) {
             long first = cluster.membersByAddress().get(0);
@@ -132,7 +132,7 @@ class GroupsTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void leadersAreBalancedAndAStoppingNodeTransfersItsGroupsToAllOthers() {
         try (TestCluster cluster = cluster(6).startAll()) {
             awaitPreferredLeaders(cluster);

@@ -231,7 +231,7 @@ class MembershipTest {
 
     /** Its connections stay open, as those of a host without power do. */
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aMemberThatStandsStillDoesNotCountForTheMajorityAfterARemoval() {
         try (TestCluster cluster = cluster()) {
             long leader = cluster.membersByAddress().get(0);
@@ -253,7 +253,7 @@ class MembershipTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aChangeThatWasSentToALeaderThatStandsStillIsDecidedByTheNextOne() {
         try (TestCluster cluster = cluster()) {
             long leader = cluster.membersByAddress().get(0);

@@ -50,7 +50,7 @@ class RaftReplicaTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aReplicaWithoutAMajorityWarnsThatThereIsNoLeader() throws Exception {
         try (LoggedLines logged = LoggedLines.of(NoLeaderWarning.class);
                 TestCluster cluster = new TestCluster(directory, 3, 1_000_000)) {
@@ -115,7 +115,7 @@ class RaftReplicaTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aReplicaThatIsBehindTheLogInstallsASnapshot() {
         try (TestCluster cluster = new TestCluster(directory, 3, 200).startAll()) {
             long lagging = TestCluster.id(cluster.follower());
@@ -214,7 +214,7 @@ class RaftReplicaTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void withoutAMajorityRequestsFailWithinTheTimeoutAndServiceReturns() {
         try (TestCluster cluster = new TestCluster(directory, 3, 200).startAll()) {
             cluster.put(0, "a", "1");

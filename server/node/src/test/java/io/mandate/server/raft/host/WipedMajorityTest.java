@@ -97,7 +97,7 @@ class WipedMajorityTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void noSecondStoreBeginsWhileTheSurvivorIsWaitedFor() {
         try (TestCluster cluster = cluster().withFounderWait(Duration.ofHours(1));
                 LoggedLines logged = LoggedLines.of(FounderWait.class)) {
@@ -148,7 +148,7 @@ class WipedMajorityTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aStrayNodeAtTheAddressOfAMemberThatHasAcceptedTheOthersStopsNobody() throws IOException {
         try (TestCluster cluster = cluster();
                 TestTransports transports = new TestTransports()) {

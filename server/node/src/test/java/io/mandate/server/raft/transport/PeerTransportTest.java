@@ -258,7 +258,7 @@ class PeerTransportTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aPeerThatAcceptsAndNeverAnswersIsConnectedToAnew() throws Exception {
         try (ServerSocket silent = new ServerSocket(FreePorts.one(), 10, InetAddress.getLoopbackAddress())) {
             silent.setSoTimeout(60_000);
@@ -455,7 +455,7 @@ class PeerTransportTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void theNextAddressOfAMemberIsTriedIfAnotherNodeIsAtTheFirst() throws Exception {
         List<Integer> ports = FreePorts.find(2);
         for (int port : ports) {
@@ -474,7 +474,7 @@ class PeerTransportTest {
     }
 
     @Test
-    @Tag("servers")
+    @Tag("slow")
     void aConnectionToANodeThatStandsStillIsReplacedAndAnIdleOneIsKept() throws Exception {
         List<Integer> ports = FreePorts.find(2);
         transport(CLUSTER, ports.get(0));

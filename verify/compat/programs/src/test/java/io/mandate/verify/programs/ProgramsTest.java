@@ -45,9 +45,9 @@ class ProgramsTest {
         check(program, Program.TODAY, Path.of("target/classes"), Program.jars());
     }
 
-    @Tag("servers")
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.mandate.verify.programs.Program#all")
+    @Tag("long")
     void theReleasesPrintWhatIsExpected(Program program, @TempDir Path classes) throws Exception {
         compile(program, classes);
         List<String> releases = Program.RELEASES;
