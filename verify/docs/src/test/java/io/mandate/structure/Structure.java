@@ -37,8 +37,10 @@ final class Structure {
 
     /** @param root the directory of the project: a module is named by its path below it */
     static Structure of(Path root) {
+        String verification = root.resolve("verify").toUri().getRawPath();
         JavaClasses classes = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains(verification))
                 .importPackages("io.mandate");
         Pattern module = Pattern.compile(Pattern.quote(root.toUri().getRawPath()) + "(.+?)/target/");
         Structure structure = new Structure();
