@@ -196,8 +196,8 @@ public final class RaftHost implements AutoCloseable {
         return driver.scrub().passes();
     }
 
-    /** Checks all files of the started node at once. */
-    synchronized CompletableFuture<Void> scrubNow() {
+    /** Checks all files of the started node at once, and returns how often damage was found since the start. */
+    synchronized CompletableFuture<Long> scrubNow() {
         return driver.scrub().checkNow(Objects.requireNonNull(log));
     }
 

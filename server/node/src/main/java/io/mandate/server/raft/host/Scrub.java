@@ -91,16 +91,15 @@ final class Scrub {
         return passes.get();
     }
 
-    /** Runs a pass now, without pauses. What it finds may be healed later than the result completes. */
-    CompletableFuture<Void> checkNow(SegmentLog log) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    Pass pass = new Pass(log);
-                    while (!pass.isDone()) {
-                        pass.step();
-                    }
-                },
-                background);
+    /** Runs a pass now, without pauses. Returns {@link #damageFound} when the loop has taken up the findings. */
+    CompletableFuture<Long> checkNow(SegmentLog log) {
+        Runnable wholePass = () -> {
+            Pass pass = new Pass(log);
+            while (!pass.isDone()) {
+                pass.step();
+            }
+        };
+        return CompletableFuture.runAsync(wholePass, background).thenCompose(done -> loop.submit(this::damageFound));
     }
 
     private void run(Pass pass) {

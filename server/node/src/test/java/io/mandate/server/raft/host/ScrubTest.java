@@ -65,13 +65,12 @@ class ScrubTest {
 
     private long damageAfterAPass() {
         RaftHost host = cluster.host(1);
-        get(host.scrubNow());
-        get(host.replicas().get(0).readBarrier()); // the loop has taken up what was found
+        long found = get(host.scrubNow());
         for (int group = 0; group < GROUPS; group++) {
             int number = group;
             eventually("the healing", () -> !host.group(number).snapshots().isHealing());
         }
-        return host.damageFound();
+        return found;
     }
 
     private void assertHealed(int found) {
