@@ -208,6 +208,16 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
         return new DistributedLock(settings().ofLock(), holdLimit, true);
     }
 
+    /**
+     * Describes a move of the election to this store and name.
+     *
+     * @param name tells this move from others of the election, such as {@code 2026-12-to-etcd}: 1 to 128 bytes
+     * @throws IllegalArgumentException if a setting is out of its bounds
+     */
+    public ElectionMove move(String name) {
+        return new ElectionMove(name, settings());
+    }
+
     private ElectionSettings settings() {
         String candidateName = candidate.isEmpty() ? hostAndProcess() : candidate;
         RuntimeDriver driver = RuntimeAccess.driverOf(runtime);

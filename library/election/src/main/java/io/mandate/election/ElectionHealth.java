@@ -5,8 +5,15 @@ package io.mandate.election;
  *
  * @param state the state
  * @param storeFailure the last failure of the store; empty if it has answered since
+ * @param refusal why the candidate cannot write, with the remedy: guards refuse its terms, or its election has
+ *     {@linkplain ElectionMove moved} away. Empty otherwise, and ten minutes after the last refusal by a guard
  */
-public record ElectionHealth(State state, String storeFailure) {
+public record ElectionHealth(State state, String storeFailure, String refusal) {
+    /** The health of a candidate that is not refused. */
+    public ElectionHealth(State state, String storeFailure) {
+        this(state, storeFailure, "");
+    }
+
     /** The states of a candidate. */
     public enum State {
         /** It does not campaign. */

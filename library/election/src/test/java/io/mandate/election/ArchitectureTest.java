@@ -27,6 +27,7 @@ class ArchitectureTest {
             Election.class,
             ElectionBuilder.class,
             ElectionBuilderForwards.class,
+            ElectionMove.class,
             RuntimeSource.class,
             ElectionRuntime.class,
             Leadership.class,
@@ -54,6 +55,10 @@ class ArchitectureTest {
             .definedBy(FACADES)
             .layer("guard")
             .definedBy("io.mandate.election.guard..")
+            .layer("move")
+            .definedBy("io.mandate.election.internal.move")
+            .layer("origin")
+            .definedBy("io.mandate.election.internal.origin")
             .layer("lock")
             .definedBy("io.mandate.election.internal.lock")
             .layer("candidate")
@@ -99,12 +104,24 @@ class ArchitectureTest {
             .layer("values")
             .definedBy(VALUES)
             .whereLayer("spi")
-            .mayOnlyAccessLayers("facades", "guard", "loop", "history", "plan", "queue", "store", "retry", "values")
+            .mayOnlyAccessLayers(
+                    "facades",
+                    "guard",
+                    "loop",
+                    "history",
+                    "origin",
+                    "plan",
+                    "queue",
+                    "checked stores",
+                    "store",
+                    "retry",
+                    "values")
             .whereLayer("partition")
             .mayOnlyAccessLayers(
                     "facades",
                     "loop",
                     "history",
+                    "origin",
                     "membership",
                     "plan",
                     "queue",
@@ -119,13 +136,32 @@ class ArchitectureTest {
             .whereLayer("deprecated schedules")
             .mayOnlyAccessLayers("facades", "store", "values")
             .whereLayer("facades")
-            .mayOnlyAccessLayers("job", "lock", "candidate", "loop", "schedule", "session", "store", "work", "values")
+            .mayOnlyAccessLayers(
+                    "move", "job", "lock", "candidate", "loop", "schedule", "session", "store", "work", "values")
             .whereLayer("guard")
             .mayOnlyAccessLayers("work", "retry", "drivers' answers", "values")
             .whereLayer("drivers' answers")
             .mayNotAccessAnyLayer()
+            .whereLayer("move")
+            .mayOnlyAccessLayers(
+                    "job",
+                    "candidate",
+                    "loop",
+                    "origin",
+                    "schedule",
+                    "plan",
+                    "queue",
+                    "checked stores",
+                    "store",
+                    "work",
+                    "time",
+                    "retry",
+                    "values")
+            .whereLayer("origin")
+            .mayOnlyAccessLayers("store", "retry", "values")
             .whereLayer("job")
             .mayOnlyAccessLayers(
+                    "origin",
                     "candidate",
                     "loop",
                     "handover",
@@ -143,6 +179,7 @@ class ArchitectureTest {
                     "candidate", "loop", "queue", "checked stores", "store", "work", "time", "retry", "values")
             .whereLayer("candidate")
             .mayOnlyAccessLayers(
+                    "origin",
                     "loop",
                     "history",
                     "candidacy",
@@ -156,6 +193,7 @@ class ArchitectureTest {
                     "values")
             .whereLayer("loop")
             .mayOnlyAccessLayers(
+                    "origin",
                     "history",
                     "process",
                     "session",

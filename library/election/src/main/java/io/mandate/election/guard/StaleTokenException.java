@@ -1,10 +1,12 @@
 package io.mandate.election.guard;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermAccess;
 
 /**
- * The resource has seen a larger fencing token: another leader has begun. Nothing was written, and the term is over.
+ * Another term has the resource: one with a larger or the same fencing token, or one of another store. Nothing was
+ * written, and the refused term is over.
  */
 public final class StaleTokenException extends GuardException {
     private static final long serialVersionUID = 1L;
@@ -12,20 +14,38 @@ public final class StaleTokenException extends GuardException {
     private final long token;
     private final long largestToken;
 
-    private StaleTokenException(String resource, Term term, long largestToken) {
+    private StaleTokenException(String resource, Term term, long largestToken, String why) {
         super(
                 "write to " + resource + " refused, nothing was written: token " + term.token() + " of "
-                        + term.candidate() + " in election " + term.election() + " is smaller than " + largestToken
-                        + ", which the resource has seen; another leader has begun: stop this work",
+                        + term.candidate() + " in election " + term.election() + " " + why,
                 null);
         this.token = term.token();
         this.largestToken = largestToken;
     }
 
-    /** Also ends the term. */
+    /** Ends a term whose token is smaller than the resource's, and returns the exception for its write. */
     public static StaleTokenException of(String resource, Term term, long largestToken) {
+        String why = "is smaller than " + largestToken
+                + ", which the resource has seen; another leader has begun: stop this work";
+        return refuse(resource, term, largestToken, false, why);
+    }
+
+    static StaleTokenException ofOtherTerm(String resource, Term term) {
+        String why = "has been used by another term, which has written to the resource; " + Refusal.REMEDY;
+        return refuse(resource, term, term.token(), true, why);
+    }
+
+    static StaleTokenException ofOtherStore(String resource, Term term, long largestToken) {
+        String why = "cannot be compared with token " + largestToken
+                + " of the resource, which is from another store or a later move; " + Refusal.REMEDY;
+        return refuse(resource, term, largestToken, true, why);
+    }
+
+    private static StaleTokenException refuse(String resource, Term term, long largest, boolean lasting, String why) {
+        StaleTokenException thrown = new StaleTokenException(resource, term, largest, why);
+        TermAccess.stateOf(term).refused(new Refusal(resource, term.token(), largest, lasting, thrown));
         TermAccess.superseded(term);
-        return new StaleTokenException(resource, term, largestToken);
+        return thrown;
     }
 
     /** The token of the refused term. */

@@ -1,6 +1,8 @@
 package io.mandate.election.guard;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.TermAccess;
 
 /** The resource belongs to another election. Nothing was written. */
 public final class WrongElectionException extends GuardException {
@@ -10,8 +12,14 @@ public final class WrongElectionException extends GuardException {
     public WrongElectionException(String resource, String owner, Term term) {
         super(
                 "write to " + resource + " refused, nothing was written: it is guarded by election '" + owner
-                        + "', not by '" + term.election()
-                        + "', and tokens of two elections cannot be compared; give each its own resource",
+                        + "', not by '" + term.election() + "', and tokens of two elections cannot be compared; give"
+                        + " each its own resource, or " + Refusal.REMEDY,
                 null);
+    }
+
+    /** Also tells the term's candidate, whose log and health then name the resource. */
+    WrongElectionException(String resource, String owner, long largestToken, Term term) {
+        this(resource, owner, term);
+        TermAccess.stateOf(term).refused(new Refusal(resource, term.token(), largestToken, true, this));
     }
 }

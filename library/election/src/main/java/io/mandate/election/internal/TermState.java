@@ -24,6 +24,16 @@ public interface TermState {
 
     CompletableFuture<Void> resignRequested();
 
+    default TermOrigin origin() {
+        return TermOrigin.none(token());
+    }
+
+    /** A guard has let a write of this term pass. */
+    default void admitted(String resource) {}
+
+    /** A guard has refused a write of this term. That does not end the term. */
+    default void refused(Refusal refusal) {}
+
     /** A resource has accepted a larger token: ends the term. */
     void superseded();
 }

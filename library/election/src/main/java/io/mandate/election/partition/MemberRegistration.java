@@ -2,6 +2,7 @@ package io.mandate.election.partition;
 
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
+import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Backoff;
@@ -119,7 +120,8 @@ final class MemberRegistration {
         writing = true;
         MemberRecord written = record;
         ElectionQueue.first(store, name)
-                .thenCompose(first -> write(first, led.term().token(), written.text()))
+                .thenCompose(first ->
+                        write(first, TermAccess.stateOf(led.term()).origin().creation(), written.text()))
                 .whenComplete((done, failure) -> loop.execute(() -> {
                     writing = false;
                     if (failure == null) {
@@ -142,8 +144,8 @@ final class MemberRegistration {
     }
 
     /** Returns whether the record is in the store. */
-    private CompletionStage<Boolean> write(Optional<Entry> first, long token, String text) {
-        if (first.isEmpty() || first.get().creation() != token) {
+    private CompletionStage<Boolean> write(Optional<Entry> first, long creation, String text) {
+        if (first.isEmpty() || first.get().creation() != creation) {
             return CompletableFuture.completedFuture(false);
         }
         Entry own = first.get();

@@ -54,7 +54,7 @@ record WorkloadKeys(String workload) {
     }
 
     String settings() {
-        return assignment() + "settings";
+        return PlanKeys.settings(workload);
     }
 
     /** The partition of a candidate's key; -1 for any other key. */

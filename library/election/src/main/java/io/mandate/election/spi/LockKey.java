@@ -62,7 +62,7 @@ final class LockKey {
         this.key = kind + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/lock";
     }
 
-    long token() {
+    long creation() {
         return creation;
     }
 

@@ -4,6 +4,7 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,12 +31,14 @@ final class LockTerm implements TermState {
     private final String name;
     private final String holder;
     private final long token;
+    private final TermOrigin origin;
     private final Term term = TermAccess.of(this);
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
     private volatile Expiry expiry;
     private CompletableFuture<Boolean> timer = new CompletableFuture<>();
 
-    LockTerm(String kind, String name, String holder, long token, Expiry expiry) {
+    LockTerm(String kind, String name, String holder, long token, TermOrigin origin, Expiry expiry) {
+        this.origin = origin;
         this.kind = kind;
         this.name = name;
         this.holder = holder;
@@ -82,6 +85,11 @@ final class LockTerm implements TermState {
     @Override
     public long token() {
         return token;
+    }
+
+    @Override
+    public TermOrigin origin() {
+        return origin;
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.mandate.election.spi;
 
+import io.mandate.election.Term;
 import io.mandate.election.TermRecord;
+import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.store.Entry;
@@ -16,8 +19,9 @@ import java.util.concurrent.CompletionStage;
  * a {@link StoreException} if the store does, and may complete on a thread of the store. Thread-safe.
  *
  * <p>In a candidate's entry, {@link Entry#value} is its name, {@link Entry#creation} the fencing token with which it
- * leads or will lead, and {@link Entry#leaseId} the lease of its process. A store without leases of its own keeps the
- * entry of a dead candidate until another candidate has seen the lease end.
+ * leads or will lead unless the election was moved (see {@link #tokenOffset}), and {@link Entry#leaseId} the lease of
+ * its process. A store without leases of its own keeps the entry of a dead candidate until another candidate has seen
+ * the lease end.
  */
 public final class StoredElections {
     private StoredElections() {}
@@ -43,6 +47,21 @@ public final class StoredElections {
      */
     public static CompletionStage<List<Entry>> candidates(LeaseStore store, String election) {
         return ElectionQueue.all(store, election);
+    }
+
+    /**
+     * Returns what the tokens of an election have more than the creations of its candidates' entries. That is 0 unless
+     * the election was {@linkplain io.mandate.election.ElectionMove moved} to this store, and also if the caller may
+     * not read the store's moves.
+     */
+    public static CompletionStage<Long> tokenOffset(LeaseStore store, String election) {
+        return Origins.readOrNone(store)
+                .thenApply(origins -> origins.of(election).offset());
+    }
+
+    /** Returns the {@link Entry#creation} of the entry by which a term leads. */
+    public static long creationOf(Term term) {
+        return TermAccess.stateOf(term).origin().creation();
     }
 
     /**

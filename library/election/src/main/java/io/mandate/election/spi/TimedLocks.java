@@ -1,13 +1,19 @@
 package io.mandate.election.spi;
 
 import io.mandate.election.guard.Guard;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.origin.Origin;
+import io.mandate.election.internal.origin.OriginReader;
+import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.queue.Names;
+import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 
 /**
@@ -34,6 +40,7 @@ public final class TimedLocks {
     private final InstantSource clock;
     private final Retries retries;
     private final Sweeps sweeps;
+    private final OriginReader origins;
 
     private TimedLocks(LeaseStore store, String kind, String holder, InstantSource clock, Duration retryTimeout) {
         this.store = store;
@@ -42,6 +49,7 @@ public final class TimedLocks {
         this.clock = clock;
         this.retries = new Retries(store, clock, retryTimeout);
         this.sweeps = new Sweeps(store, clock);
+        this.origins = new OriginReader(CheckedStore.of(store), System::nanoTime);
     }
 
     /**
@@ -81,13 +89,34 @@ public final class TimedLocks {
      * @param end when the lock expires unless it is moved
      * @return empty if the lock is held, also if this process holds it
      * @throws IllegalArgumentException if the name is out of its bounds
-     * @throws TimedLockException if the store fails, or the lock's key holds something else
+     * @throws TimedLockException if the store fails, the lock's key holds something else, or the locks have moved away
      */
     public Optional<TimedLock> tryAcquire(String name, Instant end) {
         LockKey key = new LockKey(store, clock, kind, name, holder, retries, sweeps);
         LockTerm.Expiry expiry = LockTerm.Expiry.at(clock, end);
-        return key.acquire(end)
-                ? Optional.of(new TimedLock(key, new LockTerm(kind, name, holder, key.token(), expiry), clock))
-                : Optional.empty();
+        if (!key.acquire(end)) {
+            return Optional.empty();
+        }
+        Origin origin = origins(key.creation()).of(kind + "/" + name);
+        if (origin.movedAway().isPresent()) {
+            key.release(Instant.EPOCH);
+            throw new TimedLockException(
+                    "lock " + name + ": " + origin.movedAway().get(), null);
+        }
+        TermOrigin ofTerm =
+                origin.ofTerm(key.creation(), ThreadLocalRandom.current().nextLong());
+        LockTerm term = new LockTerm(kind, name, holder, origin.token(key.creation()), ofTerm, expiry);
+        return Optional.of(new TimedLock(key, term, clock));
+    }
+
+    /** The reader bounds the tries. */
+    private Origins origins(long creation) {
+        Optional<Origins> read = Optional.empty();
+        while (read.isEmpty()) {
+            read = origins.forTerm(true, creation, ThreadLocalRandom.current().nextLong())
+                    .toCompletableFuture()
+                    .join();
+        }
+        return read.get();
     }
 }

@@ -4,6 +4,7 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,9 +18,11 @@ public final class StoppedTerm implements TermState {
     private final String election;
     private final String candidate;
     private final long token;
+    private final TermOrigin origin;
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
 
-    private StoppedTerm(String election, String candidate, long token) {
+    private StoppedTerm(String election, String candidate, long token, TermOrigin origin) {
+        this.origin = origin;
         this.election = election;
         this.candidate = candidate;
         this.token = token;
@@ -27,12 +30,21 @@ public final class StoppedTerm implements TermState {
 
     /** A term that is in no store. */
     public static Term of(String election, String candidate, long token) {
-        return TermAccess.of(new StoppedTerm(election, candidate, token));
+        return of(election, candidate, token, TermOrigin.none(token));
+    }
+
+    /** A term of a counter that the test has made up. */
+    public static Term of(String election, String candidate, long token, TermOrigin origin) {
+        return TermAccess.of(new StoppedTerm(election, candidate, token, origin));
     }
 
     /** The same term, as it appears to a holder that is stopped now. */
     public static Term of(Term term) {
-        return of(term.election(), term.candidate(), term.token());
+        return of(
+                term.election(),
+                term.candidate(),
+                term.token(),
+                TermAccess.stateOf(term).origin());
     }
 
     @Override
@@ -48,6 +60,11 @@ public final class StoppedTerm implements TermState {
     @Override
     public long token() {
         return token;
+    }
+
+    @Override
+    public TermOrigin origin() {
+        return origin;
     }
 
     @Override

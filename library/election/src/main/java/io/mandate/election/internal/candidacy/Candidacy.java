@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>Absent</td><td>resign</td><td>Out</td><td>left</td></tr>
  *   <tr><td>Entering</td><td>entered</td><td>Waiting, or Leaving if resigned meanwhile</td><td>look</td></tr>
  *   <tr><td>Entering</td><td>resign, after one request</td><td>Entering</td><td>withdraw</td></tr>
- *   <tr><td>Entering</td><td>withdrawn</td><td>again</td><td></td></tr>
+ *   <tr><td>Entering</td><td>withdrawn, or resign before any request</td><td>again</td><td></td></tr>
  *   <tr><td>Waiting</td><td>looked: first</td><td>Leading</td><td>begin term; watch own key, or all if the
  *   campaign is endless</td></tr>
  *   <tr><td>Waiting</td><td>looked: first, one with {@link Precedence} waits</td><td>Leaving</td><td>remove</td></tr>
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *   before, or remove</td></tr>
  *   <tr><td>Waiting</td><td>looked: not there</td><td>again</td><td></td></tr>
  *   <tr><td>Waiting</td><td>looked: there, on no lease</td><td>Leaving, after a poll interval</td><td>remove</td></tr>
- *   <tr><td>Waiting</td><td>resign</td><td>Leaving</td><td>remove</td></tr>
+ *   <tr><td>Waiting</td><td>resign, or hold off</td><td>Leaving</td><td>remove</td></tr>
  *   <tr><td>Leading</td><td>resign, or looked: a candidate of higher priority waits</td><td>Finishing</td><td>ask to
  *   finish</td></tr>
  *   <tr><td>Leading</td><td>looked: a turn is asked for, or a larger weight waits</td><td>Leading</td>
@@ -148,6 +148,9 @@ public final class Candidacy {
     /** The lease of the process; null for none. */
     private @Nullable HeldLease lease;
 
+    /** No key is requested before this moment; null if there is no such pause. */
+    private @Nullable Moment heldOffUntil;
+
     private long entries;
     /** How often the last key was requested: more than one request may leave a stray key. */
     private int enterRequests;
@@ -248,7 +251,7 @@ public final class Candidacy {
         @Override
         public void resign(CandidacyEvent.Resign event) {
             wanted = false;
-            if (state instanceof State.Absent) {
+            if (state instanceof State.Absent || (state instanceof State.Entering && enterRequests == 0)) {
                 again();
             } else if (state instanceof State.Entering && enterRequests == 1 && requests.isPending()) {
                 effects.add(new CandidacyEffect.Withdraw());
@@ -384,6 +387,15 @@ public final class Candidacy {
                     .ifPresent(led -> endTerm(led, event.why(), Optional.of(led)));
         }
 
+        @Override
+        public void holdOff(CandidacyEvent.HoldOff event) {
+            heldOffUntil = now.plusNanos(event.pauseNanos());
+            if (state instanceof State.Waiting waiting) {
+                wanted &= waits;
+                ask(new State.Leaving(waiting.entry), now);
+            }
+        }
+
         /** @param left the entry that may still be in the store */
         private void endTerm(QueueEntry led, TermEnd why, Optional<QueueEntry> left) {
             rest(new State.Draining(left));
@@ -495,7 +507,8 @@ public final class Candidacy {
         private void enter(HeldLease on) {
             entries++;
             enterRequests = 0;
-            ask(new State.Entering(options.key(on.id(), entries, precedence.rank()), on), now);
+            Moment first = waits && heldOffUntil != null && heldOffUntil.nanosSince(now) > 0 ? heldOffUntil : now;
+            ask(new State.Entering(options.key(on.id(), entries, precedence.rank()), on), first);
         }
 
         /** Also says when the next request is due. */

@@ -36,6 +36,8 @@ public sealed interface CandidacyEvent {
 
         void termOver(TermOver event);
 
+        void holdOff(HoldOff event);
+
         void drainOverdue(DrainOverdue event);
 
         void workReturned(WorkReturned event);
@@ -168,6 +170,17 @@ public sealed interface CandidacyEvent {
         @Override
         public void accept(Handler handler) {
             handler.termOver(this);
+        }
+    }
+
+    /**
+     * A term would be of no use now, because guards refuse this candidate or the election has moved away. The candidate
+     * leaves the queue if it waits there, and does not enter again before the pause has passed.
+     */
+    record HoldOff(long pauseNanos) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.holdOff(this);
         }
     }
 

@@ -23,6 +23,11 @@ public abstract class Campaign {
         return false;
     }
 
+    /** Whether it moves the election, and so may lead where the election has moved away. */
+    protected boolean movesElection() {
+        return false;
+    }
+
     /** How much work it has, if it is endless. */
     protected int weight() {
         return 0;

@@ -42,6 +42,8 @@ public final class Candidate implements LeaseListener {
     private final Executor callbacks;
     private final TermListener listener;
     private final TermReports reports;
+    private final Refusals refusals;
+    private final Admission admission;
     private final WorkThreads threads;
     private final boolean ofWorkload;
     private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
@@ -65,7 +67,9 @@ public final class Candidate implements LeaseListener {
         this.callbacks = new SerialExecutor(workers);
         this.listener = settings.listener();
         this.reports = new TermReports(settings, loop.scheduler());
-        this.requests = new CandidateRequests(loop, options, reports, this::on);
+        this.refusals = new Refusals(options, loop.scheduler());
+        this.admission = new Admission(loop, settings, refusals);
+        this.requests = new CandidateRequests(loop, options, reports, admission, this::on);
         this.threads = new WorkThreads("election " + options.name());
         this.ofWorkload = settings.runtime().workload() != null;
     }
@@ -84,6 +88,11 @@ public final class Candidate implements LeaseListener {
         return state;
     }
 
+    /** What keeps this candidate from writing; empty if nothing does. From any thread. */
+    public String refusal() {
+        return refusals.text();
+    }
+
     /**
      * Begins to campaign. From any thread.
      *
@@ -99,6 +108,7 @@ public final class Candidate implements LeaseListener {
         loop.scheduler().execute(() -> {
             state = ElectionHealth.State.CAMPAIGNING;
             reports.campaigns();
+            admission.campaigns(next);
             loop.enrol(this);
             on(new CandidacyEvent.Campaign(waits, next.isEndless(), next.weight()));
         });
@@ -226,7 +236,8 @@ public final class Candidate implements LeaseListener {
 
         @Override
         public void beginTerm(CandidacyEffect.BeginTerm effect) {
-            long token = effect.token();
+            long creation = effect.token();
+            long token = admission.token(creation);
             Campaign begins = campaign.get();
             if (begins == null) {
                 throw new AssertionError("term " + token + " begins without a campaign");
@@ -234,11 +245,13 @@ public final class Candidate implements LeaseListener {
             HeldTerm begun = new HeldTerm(
                     options,
                     token,
+                    admission.originOfTerm(creation),
                     effect.lease(),
                     loop.scheduler(),
                     workers,
                     reports,
-                    why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(token, why))));
+                    refusals,
+                    why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(creation, why))));
             term = begun;
             working = begun;
             loop.termBegan();
@@ -291,6 +304,9 @@ public final class Candidate implements LeaseListener {
                 startDrain(over);
             }
             TermEnd why = over.end(effect.why());
+            if (why == TermEnd.SUPERSEDED && over.refusal().isPresent()) {
+                on(new CandidacyEvent.HoldOff(refusals.pauseNanos(reports.termNanos(), loop.random())));
+            }
             Campaign begun = campaign.get();
             if (begun != null) {
                 begun.ended();

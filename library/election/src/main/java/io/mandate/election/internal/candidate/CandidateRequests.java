@@ -27,9 +27,13 @@ final class CandidateRequests {
     private final LeaseStore store;
     private final ElectionOptions options;
     private final TermReports reports;
+    private final Admission admission;
     private final Consumer<CandidacyEvent> candidacy;
     /** The last request; it may still wait in this process. */
     private @Nullable CompletableFuture<?> last;
+
+    /** The key that was requested last. */
+    private String ownKey = "";
 
     private Watch watch = Watch.NONE;
     private String watched = "";
@@ -37,7 +41,12 @@ final class CandidateRequests {
     private boolean crowded;
 
     CandidateRequests(
-            StoreLoop loop, ElectionOptions options, TermReports reports, Consumer<CandidacyEvent> candidacy) {
+            StoreLoop loop,
+            ElectionOptions options,
+            TermReports reports,
+            Admission admission,
+            Consumer<CandidacyEvent> candidacy) {
+        this.admission = admission;
         this.loop = loop;
         this.store = loop.store();
         this.options = options;
@@ -48,6 +57,7 @@ final class CandidateRequests {
     /** The key names the lease, the candidate and the entry, so an existing key was created by an earlier try. */
     void enter(CandidacyEffect.Enter effect) {
         long attempt = effect.attempt();
+        ownKey = effect.key();
         ask(attempt, store.compareAndSet(effect.key(), 0, options.candidate(), effect.leaseId()), result -> {
             if (result instanceof CasResult.Written written) {
                 return new CandidacyEvent.Entered(attempt, written.entry().creation());
@@ -66,13 +76,22 @@ final class CandidateRequests {
             case TRY -> ElectionQueue.keysWithLivingLeader(store, options.name());
             case CHECK -> loop.lanes().polls().list(prefix, LeaseStore.LIST_MAX);
         };
-        ask(effect.attempt(), entries, found -> {
-            warnIfCrowded(found);
+        send(effect.attempt(), entries, found -> looked(effect, found));
+    }
+
+    private void looked(CandidacyEffect.Look effect, List<Entry> found) {
+        warnIfCrowded(found);
+        if (loop.predecessors().revokeAmong(options.name(), found)) {
             // After a failure the candidacy looks again soon.
-            return loop.predecessors().revokeAmong(options.name(), found)
-                    ? new CandidacyEvent.Failed(effect.attempt())
-                    : new CandidacyEvent.Looked(effect.attempt(), found);
-        });
+            candidacy.accept(new CandidacyEvent.Failed(effect.attempt()));
+            return;
+        }
+        CandidacyEvent.Looked looked = new CandidacyEvent.Looked(effect.attempt(), found);
+        found.stream()
+                .filter(entry -> CandidateKeys.isCandidate(options.name(), entry))
+                .findFirst()
+                .filter(first -> first.key().equals(ownKey) && effect.purpose() != CandidacyEffect.Look.Purpose.CHECK)
+                .ifPresentOrElse(own -> admission.decide(own, looked, candidacy), () -> candidacy.accept(looked));
     }
 
     private void warnIfCrowded(List<Entry> entries) {
@@ -102,15 +121,22 @@ final class CandidateRequests {
     }
 
     private <A> void ask(long attempt, CompletionStage<A> request, Function<A, CandidacyEvent> answered) {
+        send(attempt, request, answer -> candidacy.accept(answered.apply(answer)));
+    }
+
+    private <A> void send(long attempt, CompletionStage<A> request, Consumer<A> answered) {
         if (attempt != CandidacyEffect.STRAY_ATTEMPT) {
             // A candidacy awaits one answer at a time.
             withdraw();
             last = request.toCompletableFuture();
         }
-        loop.ask(
-                request,
-                (answer, failure) ->
-                        candidacy.accept(answer == null ? new CandidacyEvent.Failed(attempt) : answered.apply(answer)));
+        loop.ask(request, (answer, failure) -> {
+            if (answer == null) {
+                candidacy.accept(new CandidacyEvent.Failed(attempt));
+            } else {
+                answered.accept(answer);
+            }
+        });
     }
 
     void watch(String key) {

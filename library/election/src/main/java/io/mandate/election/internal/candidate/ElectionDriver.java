@@ -208,7 +208,7 @@ public final class ElectionDriver {
 
     public CompletableFuture<Optional<Leader>> leader() {
         return ElectionQueue.livingLeader(store, options.name())
-                .thenApply(first -> first.map(Observer::leader))
+                .thenCompose(first -> Observer.leader(loop.origins(), options.name(), first))
                 .toCompletableFuture();
     }
 
@@ -245,7 +245,7 @@ public final class ElectionDriver {
     }
 
     public ElectionHealth health() {
-        return new ElectionHealth(candidate.state(), loop.lastFailure());
+        return new ElectionHealth(candidate.state(), loop.lastFailure(), candidate.refusal());
     }
 
     public boolean isClosed() {

@@ -61,6 +61,11 @@ public record ElectionOptions(
                 name, candidate, priority, weight, drainTimeout, releasesWhenDrainTimesOut, 0, leavesAtShutdown);
     }
 
+    ElectionOptions ofMove(String election) {
+        return new ElectionOptions(
+                election, candidate, CandidacyOptions.PRIORITY_MAX, 0, drainTimeout, false, 0, leavesAtShutdown);
+    }
+
     ElectionOptions ofJob(String election, int itsWeight) {
         return new ElectionOptions(
                 election,

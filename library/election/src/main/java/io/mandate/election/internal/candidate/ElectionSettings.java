@@ -6,6 +6,8 @@ import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.session.SessionOptions;
 import io.mandate.election.internal.work.UserCodeExecutor;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreGuarantees;
+import java.time.Duration;
 
 /** Everything that a builder described, validated. */
 public record ElectionSettings(
@@ -20,6 +22,21 @@ public record ElectionSettings(
     public ElectionSettings ofLock() {
         return new ElectionSettings(
                 store, session, options.withoutHistory(), workers, listener, runtime, ElectionMonitor.Kind.LOCK);
+    }
+
+    /** The same candidate as it holds an election during a move: in any store, ahead of all others, and unrecorded. */
+    public ElectionSettings ofMove(LeaseStore in, String election) {
+        StoreGuarantees bounds = in.guarantees();
+        long ttlMillis = Math.max(session.ttlMillis(), bounds.ttlMillisMin());
+        ttlMillis += Math.floorMod(-ttlMillis, bounds.ttlMillisStep());
+        return new ElectionSettings(
+                in,
+                SessionOptions.of(Duration.ofMillis(ttlMillis), session.driftBound()),
+                options.ofMove(election),
+                workers,
+                new TermListener() {},
+                runtime,
+                kind);
     }
 
     /** The same candidate in the election of a job that is spread. Its listener is for its own election only. */

@@ -3,7 +3,9 @@ package io.mandate.election.internal.candidate;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
 import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
@@ -11,6 +13,7 @@ import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.UserCodeExecutor;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -24,10 +27,12 @@ public final class HeldTerm implements TermState {
     private final String election;
     private final String candidate;
     private final long token;
+    private final TermOrigin origin;
     private final HeldLease lease;
     private final Scheduler clocks;
     private final UserCodeExecutor workers;
     private final TermReports reports;
+    private final Refusals refusals;
     private final Consumer<TermEnd> overHere;
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
@@ -37,20 +42,25 @@ public final class HeldTerm implements TermState {
 
     private final CompletableFuture<Void> resignRequestedShown = resignRequested.copy();
     private final Term term;
+    private volatile @Nullable Refusal refusal;
 
     /** @param overHere called when a check of the clocks, or a guard, ended the term before the loop did */
     HeldTerm(
             ElectionOptions options,
             long token,
+            TermOrigin origin,
             HeldLease lease,
             Scheduler clocks,
             UserCodeExecutor workers,
             TermReports reports,
+            Refusals refusals,
             Consumer<TermEnd> overHere) {
         this.reports = reports;
         this.election = options.name();
         this.candidate = options.candidate();
         this.token = token;
+        this.origin = origin;
+        this.refusals = refusals;
         this.lease = lease;
         this.clocks = clocks;
         this.workers = workers;
@@ -126,6 +136,27 @@ public final class HeldTerm implements TermState {
     @Override
     public CompletableFuture<Void> resignRequested() {
         return resignRequestedShown;
+    }
+
+    @Override
+    public TermOrigin origin() {
+        return origin;
+    }
+
+    @Override
+    public void admitted(String resource) {
+        refusals.admitted(resource);
+    }
+
+    @Override
+    public void refused(Refusal why) {
+        refusal = why;
+        refusals.refused(why);
+    }
+
+    /** The last refusal of a write of this term by a guard. */
+    public Optional<Refusal> refusal() {
+        return Optional.ofNullable(refusal);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.mandate.election.internal.candidate;
 
 import io.mandate.election.Leader;
 import io.mandate.election.internal.loop.StoreLoop;
+import io.mandate.election.internal.origin.Origin;
+import io.mandate.election.internal.origin.OriginReader;
 import io.mandate.election.internal.queue.CandidateKeys;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.time.Scheduler;
@@ -9,6 +11,7 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.Watch;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -26,6 +29,9 @@ public final class Observer implements AutoCloseable {
     private final Set<Observer> open;
     private final Watch watch;
     private Optional<Optional<Leader>> reported = Optional.empty();
+    /** The entry behind what was reported. */
+    private Optional<Optional<Entry>> seen = Optional.empty();
+
     private boolean asking;
     private boolean askAgain;
     private volatile boolean closed;
@@ -57,9 +63,16 @@ public final class Observer implements AutoCloseable {
         }
     }
 
-    /** The candidate whose entry is first in the queue. */
-    static Leader leader(Entry first) {
-        return new Leader(first.value(), first.creation());
+    /** Returns the candidate whose entry is first in the queue, with the token that a move has given it. */
+    static CompletionStage<Optional<Leader>> leader(OriginReader origins, String election, Optional<Entry> first) {
+        if (first.isEmpty()) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        return origins.forReader().thenApply(read -> {
+            Origin origin = read.of(election);
+            return first.filter(entry -> origin.movedAway().isEmpty())
+                    .map(entry -> new Leader(entry.value(), origin.token(entry.creation())));
+        });
     }
 
     private void poll() {
@@ -83,15 +96,27 @@ public final class Observer implements AutoCloseable {
                 ? ElectionQueue.livingLeader(loop.store(), election)
                 : ElectionQueue.first(loop.store(), election);
         loop.ask(leader, (first, failure) -> {
-            asking = false;
-            if (first != null) {
-                report(first.map(Observer::leader));
+            if (first == null || Optional.of(first).equals(seen)) {
+                answered();
+                return;
             }
-            if (askAgain) {
-                askAgain = false;
-                look();
-            }
+            leader(loop.origins(), election, first)
+                    .whenComplete((found, failed) -> loop.scheduler().execute(() -> {
+                        if (failed == null) {
+                            seen = Optional.of(first);
+                            report(found);
+                        }
+                        answered();
+                    }));
         });
+    }
+
+    private void answered() {
+        asking = false;
+        if (askAgain) {
+            askAgain = false;
+            look();
+        }
     }
 
     private void report(Optional<Leader> leader) {

@@ -42,6 +42,11 @@ final class TermReports {
         monitors.report(monitor -> monitor.termBegan(subject, term));
     }
 
+    /** How long ago the last term began. */
+    long termNanos() {
+        return clocks.now().nanosSince(began);
+    }
+
     void handsOver() {
         if (handOverBegan == null) {
             handOverBegan = clocks.now();

@@ -12,14 +12,14 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Reads and changes the records of an election's jobs, from outside of their leader. Thread-safe. */
 public final class JobAdmin {
@@ -40,15 +40,20 @@ public final class JobAdmin {
         this.clock = clock;
     }
 
-    /** Reads one batch after the other. */
     public CompletableFuture<List<JobStatus>> list() {
+        return records()
+                .thenApply(jobs -> jobs.entrySet().stream()
+                        .map(job -> job.getValue().status(job.getKey()))
+                        .toList());
+    }
+
+    /** Returns the records in the order of their names. Reads one batch after the other. */
+    public CompletableFuture<Map<String, JobRecord>> records() {
         return names().thenCompose(names -> {
-            CompletableFuture<List<JobStatus>> all = CompletableFuture.completedFuture(List.of());
+            CompletableFuture<Map<String, JobRecord>> all = CompletableFuture.completedFuture(new TreeMap<>());
             for (int from = 0; from < names.size(); from += LeaseStore.BATCH_MAX) {
                 List<String> batch = names.subList(from, Math.min(names.size(), from + LeaseStore.BATCH_MAX));
-                all = all.thenCompose(before -> statusOf(batch)
-                        .thenApply(more ->
-                                Stream.concat(before.stream(), more.stream()).toList()));
+                all = all.thenCompose(before -> add(batch, before));
             }
             return all;
         });
@@ -63,13 +68,15 @@ public final class JobAdmin {
                 .toCompletableFuture();
     }
 
-    private CompletionStage<List<JobStatus>> statusOf(List<String> names) {
+    private CompletionStage<Map<String, JobRecord>> add(List<String> names, Map<String, JobRecord> jobs) {
         List<String> keys = names.stream().map(name -> keys(name).record()).toList();
-        return store.readAll(keys)
-                .thenApply(found -> IntStream.range(0, names.size())
-                        .boxed()
-                        .flatMap(i -> found.get(i).map(entry -> parse(entry).status(names.get(i))).stream())
-                        .toList());
+        return store.readAll(keys).thenApply(found -> {
+            for (int i = 0; i < names.size(); i++) {
+                String name = names.get(i);
+                found.get(i).ifPresent(entry -> jobs.put(name, parse(entry)));
+            }
+            return jobs;
+        });
     }
 
     private JobKeys keys(String job) {

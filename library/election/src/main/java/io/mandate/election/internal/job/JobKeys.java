@@ -28,17 +28,17 @@ public record JobKeys(String election, String name) {
     }
 
     /** The key of the last claimed slot. Named schedules have another prefix: an election's name may have slashes. */
-    String slot() {
+    public String slot() {
         return name.isEmpty() ? "mandate/schedule/" + election : "mandate/schedules/" + name + "/" + election;
     }
 
     /** The key of the job's record. It has a directory of its own, because some stores write a directory as a whole. */
-    String record() {
+    public String record() {
         return TermHistory.PREFIX + election + "/job/=" + name + "/state";
     }
 
     /** An empty key that lists the job. An operator writes it again to tell the leader of a change. */
-    String listing() {
+    public String listing() {
         return listings(election) + name;
     }
 

@@ -1,5 +1,7 @@
 package io.mandate.election.internal.job;
 
+import io.mandate.election.internal.loop.StoreLoop;
+import io.mandate.election.internal.origin.OriginReader;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.JobRecordText;
@@ -33,6 +35,7 @@ final class JobRecords {
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
 
     private final LeaseStore store;
+    private final OriginReader origins;
     private final Scheduler loop;
     private final RandomGenerator random;
     private final JobKeys keys;
@@ -55,17 +58,11 @@ final class JobRecords {
      * @param retryChanged called when a request has failed, and may then {@link #abandon} its repetition; and when a
      *     request is sent after a failure
      */
-    JobRecords(
-            LeaseStore store,
-            Scheduler loop,
-            RandomGenerator random,
-            JobKeys keys,
-            JobRules rules,
-            JobReports reports,
-            Runnable retryChanged) {
-        this.store = store;
-        this.loop = loop;
-        this.random = random;
+    JobRecords(StoreLoop on, JobKeys keys, JobRules rules, JobReports reports, Runnable retryChanged) {
+        this.store = on.store();
+        this.origins = on.origins();
+        this.loop = on.scheduler();
+        this.random = on.random();
         this.keys = keys;
         this.rules = rules;
         this.reports = reports;
@@ -139,9 +136,13 @@ final class JobRecords {
     /** Reads the token of the first candidate of an election; 0 if there is none. */
     void leaderOf(String election, LongConsumer token) {
         ask(
-                () -> ElectionQueue.first(store, election),
+                () -> ElectionQueue.first(store, election)
+                        .thenCombine(
+                                origins.forReader(),
+                                (first, read) ->
+                                        first.map(entry -> read.of(election).token(entry.creation()))),
                 first -> {},
-                first -> token.accept(first.map(Entry::creation).orElse(0L)));
+                first -> token.accept(first.orElse(0L)));
     }
 
     /** Treats what was read as a failure of the store, and tries again later. */

@@ -64,8 +64,7 @@ public final class ScheduleDriver {
         this.scheduler = loop.scheduler();
         this.reports = new JobReports(settings.keys(), election.monitors()::report);
         JobRules rules = new JobRules(settings.policy());
-        JobRecords records = new JobRecords(
-                loop.store(), scheduler, loop.random(), settings.keys(), rules, reports, this::retryChanged);
+        JobRecords records = new JobRecords(loop, settings.keys(), rules, reports, this::retryChanged);
         Shown atFirst = new Shown(State.CAMPAIGNING, waitsForAtFirst(), Optional.empty());
         this.job = new Job(settings, work, rules, reports, records, new AtomicReference<>(atFirst));
         this.closed = election.candidate().threads().afterWork();

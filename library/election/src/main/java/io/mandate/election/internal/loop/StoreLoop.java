@@ -2,6 +2,7 @@ package io.mandate.election.internal.loop;
 
 import io.mandate.election.TermEnd;
 import io.mandate.election.internal.history.HistoryWarnings;
+import io.mandate.election.internal.origin.OriginReader;
 import io.mandate.election.internal.process.ProcessMarks;
 import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.session.Session;
@@ -49,6 +50,7 @@ public final class StoreLoop {
     private final StoreOutages outages;
     private final EarlyTakeOver earlyTakeOver;
     private final Predecessors predecessors;
+    private final OriginReader origins;
     private final HistoryWarnings historyWarnings;
     private final RandomGenerator random;
     private final SessionOptions options;
@@ -85,6 +87,7 @@ public final class StoreLoop {
         this.earlyTakeOver =
                 new EarlyTakeOver(leases, options, () -> scheduler.executeFirst(() -> on(new SessionEvent.RenewNow())));
         this.predecessors = new Predecessors(leases, marks);
+        this.origins = new OriginReader(leases, () -> loop.now().monotonicNanos());
         this.lastTerm = scheduler.now();
         Session session = new Session(options, random);
         SessionEffect.Handler effects = new Effects();
@@ -103,6 +106,11 @@ public final class StoreLoop {
 
     public Predecessors predecessors() {
         return predecessors;
+    }
+
+    /** From any thread. */
+    public OriginReader origins() {
+        return origins;
     }
 
     public Lanes lanes() {

@@ -11,6 +11,11 @@ public final class PlanKeys {
 
     private PlanKeys() {}
 
+    /** The key of what operators have set. */
+    public static String settings(String workload) {
+        return assignment(workload) + "settings";
+    }
+
     /** The prefix of the plan and the settings, which members watch. */
     public static String assignment(String workload) {
         return workload + "/assignment/";

@@ -100,6 +100,11 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         }
     }
 
+    /** The job in the hands of another term; of none for the token 0. */
+    public JobRecord heldBy(String election, long token) {
+        return new JobRecord(new Holder(election, token, holder.schedule), control, progress, totals);
+    }
+
     public JobRecord with(Control changed) {
         return new JobRecord(holder, changed, progress, totals);
     }

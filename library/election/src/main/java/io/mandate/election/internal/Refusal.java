@@ -1,0 +1,31 @@
+package io.mandate.election.internal;
+
+/**
+ * A guard has refused a write because of the term that made it.
+ *
+ * @param largestToken the token that the resource has
+ * @param lasting whether the next term will be refused too; otherwise a successor may simply have written
+ * @param thrown what the guard throws
+ */
+public record Refusal(String resource, long token, long largestToken, boolean lasting, RuntimeException thrown) {
+    /** What ends a refusal that lasts. */
+    public static final String REMEDY = "if the election has another store or name now, or its store was restored or"
+            + " emptied, move it with 'mandate move' or ElectionMove";
+
+    /** More than frameworks wrap around an exception; bounds the search if causes form a ring. */
+    private static final int CAUSES_MAX = 16;
+
+    /** Names the resource, both tokens and the remedy. It is short, because the record of a job keeps it. */
+    public String text() {
+        return "resource " + resource + " has token " + largestToken + " and refuses token " + token + ": " + REMEDY;
+    }
+
+    /** Whether work has failed by this refusal. */
+    public boolean caused(Throwable failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && cause != thrown && depth < CAUSES_MAX; depth++) {
+            cause = cause.getCause();
+        }
+        return cause == thrown;
+    }
+}

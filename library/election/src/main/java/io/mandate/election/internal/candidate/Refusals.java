@@ -1,0 +1,114 @@
+package io.mandate.election.internal.candidate;
+
+import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.time.Seldom;
+import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.spi.retry.LogText;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers that guards refuse the terms of one candidate, or that its election has moved away. It logs that, shows it
+ * in the candidate's health, and says how long the candidate stays out of the queue. Thread-safe.
+ *
+ * <p>One refusal is ordinary: a paused leader has woken after its successor's write. It costs no pause.
+ */
+final class Refusals {
+    private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+
+    /** The longest pause is also the longest time until a candidate notices the move that ends the refusals. */
+    private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(200), Duration.ofSeconds(10));
+
+    /** A candidate that follows since its refusal cannot learn that the resource would accept it now. */
+    private static final long SHOWN_NANOS = Duration.ofMinutes(10).toNanos();
+
+    private final ElectionOptions options;
+    private final Scheduler clocks;
+    private final Seldom warningsOfMove = new Seldom();
+
+    /** Null once that resource has accepted a term. */
+    private volatile @Nullable Refusal last;
+
+    private Moment lastAt;
+    /** How many terms in a row were refused. */
+    private int terms;
+
+    private String movedAway = "";
+    private int entriesSinceMove;
+
+    Refusals(ElectionOptions options, Scheduler clocks) {
+        this.options = options;
+        this.clocks = clocks;
+        this.lastAt = clocks.now();
+    }
+
+    synchronized void refused(Refusal refusal) {
+        Refusal before = last;
+        last = refusal;
+        lastAt = clocks.now();
+        if (before != null && before.token() == refusal.token()) {
+            return;
+        }
+        terms = before == null ? 1 : terms + 1;
+        LOG.warn(
+                "write-refused election={} candidate={} resource={} token={} resource-token={} terms={} remedy=\"{}\"",
+                LogText.word(options.name()),
+                LogText.word(options.candidate()),
+                LogText.word(refusal.resource()),
+                refusal.token(),
+                refusal.largestToken(),
+                terms,
+                refusal.lasting() || terms > 1 ? Refusal.REMEDY : "none, if a later leader has begun");
+    }
+
+    /** Called for every guarded write, so it takes no lock. */
+    void admitted(String resource) {
+        Refusal before = last;
+        if (before != null && before.resource().equals(resource)) {
+            last = null;
+        }
+    }
+
+    /** Whether a resource has shown that another term has had this token. Not every guard can tell the two apart. */
+    boolean isUsed(long token) {
+        Refusal before = last;
+        return before != null && before.largestToken() == token;
+    }
+
+    /** Returns the pause after a term that a guard has ended. The term counts as a part of it. */
+    synchronized long pauseNanos(long termNanos, RandomGenerator random) {
+        return terms < 2 ? 0 : Math.max(0, PAUSES.pause(terms - 2, random).toNanos() - termNanos);
+    }
+
+    /** The election is elsewhere now. Returns the pause until the candidate looks whether it has come back. */
+    synchronized long movedAway(String where, RandomGenerator random) {
+        movedAway = where;
+        if (warningsOfMove.allows(clocks.now())) {
+            LOG.warn(
+                    "election-moved-away election={} candidate={} remedy=\"{}\"",
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
+                    LogText.escaped(where));
+        }
+        return PAUSES.pause(entriesSinceMove++, random).toNanos();
+    }
+
+    synchronized void termBegins() {
+        movedAway = "";
+        entriesSinceMove = 0;
+    }
+
+    /** Returns what keeps the candidate from writing; empty if nothing does. */
+    synchronized String text() {
+        Refusal refusal = last;
+        boolean shown = refusal != null
+                && (refusal.lasting() || terms > 1)
+                && clocks.now().nanosSince(lastAt) < SHOWN_NANOS;
+        return movedAway.isEmpty() && refusal != null && shown ? refusal.text() : movedAway;
+    }
+}

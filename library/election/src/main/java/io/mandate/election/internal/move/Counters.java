@@ -1,0 +1,88 @@
+package io.mandate.election.internal.move;
+
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.origin.MoveRecord;
+import io.mandate.election.internal.origin.Origins;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Chooses the counter that a move begins: its tokens are above all that the election has had anywhere. Pure. */
+final class Counters {
+    /** For the terms that the old counter still issues: hours of a store's highest rate. */
+    private static final long GAP = 1L << 32;
+
+    /** Above the revisions of a restored Mandate. With the clock added, it stays below 2^53 for a century. */
+    private static final long CLOCK_BASE = 5_000_000_000_000_000L;
+
+    private static final Instant CLOCK_BEGIN = Instant.parse("2025-01-01T00:00:00Z");
+
+    /** Only the creations of Kubernetes are so large. A floor cannot be added to them. */
+    private static final long LARGE_CREATION = 1L << 60;
+
+    private Counters() {}
+
+    /**
+     * Returns the record for the target of a move.
+     *
+     * @param source the origins of the target again if the move has no source
+     * @param largestToken of all that the two stores have shown
+     * @param creation that of the key by which the move holds the target
+     * @param now covers the tokens that no store shows any more, as after a restore
+     */
+    static MoveRecord arrival(
+            MoveSettings move,
+            Origins target,
+            Origins source,
+            long largestToken,
+            long creation,
+            Instant now,
+            long random) {
+        long clock = CLOCK_BASE
+                + 1_000 * Math.max(0, Duration.between(CLOCK_BEGIN, now).toMillis());
+        long earlierMoves = Stream.concat(related(target, move.election()), related(source, move.formerName()))
+                .mapToLong(MoveRecord::ceiling)
+                .reduce(0, Math::max);
+        long known = Math.max(Math.max(largestToken, move.aboveToken()), earlierMoves);
+        if (known > MoveSettings.TOKEN_MAX) {
+            throw new IllegalArgumentException("election " + move.election() + " has the token " + known
+                    + ", and no move can go above " + MoveSettings.TOKEN_MAX + ": use new resources and a new name");
+        }
+        long floor = Math.max(clock, known + GAP);
+        boolean large = creation >= LARGE_CREATION;
+        List<String> formerElections = Stream.of(
+                        Stream.of(move.formerName()),
+                        source.of(move.formerName()).formerElections().stream(),
+                        target.of(move.election()).formerElections().stream())
+                .flatMap(names -> names)
+                .distinct()
+                .limit(MoveRecord.NAMES_MAX)
+                .toList();
+        MoveRecord.Arrival arrival = new MoveRecord.Arrival(
+                Origins.newCounter(random),
+                large ? floor - creation : floor,
+                large ? GAP : GAP + creation,
+                move.spread(),
+                formerElections);
+        return new MoveRecord(
+                move.election(), floor, Optional.of(arrival), move.name(), arrivals(target, move.election()));
+    }
+
+    /** Returns the record for the source of a move. */
+    static MoveRecord departure(MoveSettings move, Origins source, long floor) {
+        return new MoveRecord(
+                move.formerName(), floor, Optional.empty(), move.name(), arrivals(source, move.formerName()));
+    }
+
+    private static List<String> arrivals(Origins origins, String election) {
+        return origins.moveOf(election).map(MoveRecord::arrivals).orElse(List.of());
+    }
+
+    private static Stream<MoveRecord> related(Origins origins, String election) {
+        return origins.moves().stream()
+                .filter(move -> TermOrigin.isWithin(election, move.election())
+                        || TermOrigin.isWithin(move.election(), election));
+    }
+}

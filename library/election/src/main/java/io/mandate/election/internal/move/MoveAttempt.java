@@ -1,0 +1,173 @@
+package io.mandate.election.internal.move;
+
+import io.mandate.election.internal.candidate.HeldTerm;
+import io.mandate.election.internal.job.JobKeys;
+import io.mandate.election.internal.origin.MoveRecord;
+import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.plan.PlanKeys;
+import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.store.Entry;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * One try of a move. It can be cut off after any step and made again, because only its last write says that it is done.
+ *
+ * <ol>
+ *   <li>Hold the target, and then the source. From here on no term of either is valid.
+ *   <li>Close the source: its record says that the election has left, and so does each job.
+ *   <li>Copy the jobs.
+ *   <li>Open the target with a new counter.
+ * </ol>
+ */
+final class MoveAttempt {
+    /** What was read of one side while it was held. */
+    private record Side(HeldElection held, Origins origins, Map<String, JobRecord> jobs) {
+        long largestToken() {
+            return held.largestToken(jobs.values());
+        }
+    }
+
+    private final MoveSettings move;
+    private final Scheduler clocks;
+    private final long random;
+    private final HeldElection target;
+    private final Optional<HeldElection> source;
+
+    MoveAttempt(MoveSettings move, Scheduler clocks, long random) {
+        this.move = move;
+        this.clocks = clocks;
+        this.random = random;
+        this.target = new HeldElection(move.target());
+        this.source = move.source().map(HeldElection::new);
+    }
+
+    /** Returns the record of the move; empty if it was made before. Call {@link #release} afterwards. */
+    CompletionStage<Optional<MoveRecord>> run() {
+        // The first look spares the leader a hand-over at each start of an application whose move is long done.
+        return unlessDone(() -> target.hold().thenCompose(term -> unlessDone(() -> move(term))));
+    }
+
+    private interface Step {
+        CompletionStage<Optional<MoveRecord>> take();
+    }
+
+    private CompletionStage<Optional<MoveRecord>> unlessDone(Step step) {
+        return target.origins()
+                .thenCompose(origins -> origins.moveOf(move.election())
+                                .filter(last -> last.hasArrivedBy(move.name()))
+                                .isPresent()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : step.take());
+    }
+
+    private CompletionStage<Optional<MoveRecord>> move(HeldTerm term) {
+        return read(target)
+                .thenCompose(to -> otherSide().thenCompose(from -> {
+                    MoveRecord arrival = Counters.arrival(
+                            move,
+                            to.origins(),
+                            from.orElse(to).origins(),
+                            Math.max(to.largestToken(), from.orElse(to).largestToken()),
+                            term.origin().creation(),
+                            clocks.now().wallTime(),
+                            random);
+                    return from.map(side -> close(side, arrival.floor()).thenCompose(closed -> copy(side, to)))
+                            .orElseGet(CompletableFuture::allOf)
+                            .thenCompose(copied -> open(arrival))
+                            .thenApply(opened -> Optional.of(arrival));
+                }));
+    }
+
+    private static CompletionStage<Side> read(HeldElection side) {
+        return side.holdJobs().thenCompose(jobs -> side.origins().thenApply(origins -> new Side(side, origins, jobs)));
+    }
+
+    /** Returns the source; empty if there is none, or if it is the target under another address. */
+    private CompletionStage<Optional<Side>> otherSide() {
+        if (source.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        HeldElection from = source.get();
+        return ElectionQueue.first(target.store(), target.name())
+                .thenCombine(ElectionQueue.first(from.store(), from.name()), Optional::equals)
+                .thenCompose(same -> same
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : from.hold().thenCompose(term -> read(from)).thenApply(Optional::of));
+    }
+
+    private CompletionStage<Void> close(Side from, long floor) {
+        HeldElection held = from.held();
+        return held.put(
+                        Origins.keyOfMove(held.name()),
+                        Counters.departure(move, from.origins(), floor).text())
+                .thenCompose(written -> HeldElection.forEach(
+                        from.jobs().keySet(), job -> held.changeJob(job, record -> departed(record, held.name()))));
+    }
+
+    private static JobRecord departed(JobRecord job, String election) {
+        String holder = job.holder().election();
+        return job.heldBy(holder.isEmpty() ? election : holder, HeldElection.TOKEN_OF_DEPARTED);
+    }
+
+    /** A job stays as it is if it has succeeded in the target after it last did in the source. */
+    private CompletionStage<Void> copy(Side from, Side to) {
+        List<Map.Entry<String, JobRecord>> jobs = from.jobs().entrySet().stream()
+                .filter(job -> !lastSuccess(to, job.getKey()).isAfter(lastSuccess(from, job.getKey())))
+                .toList();
+        return HeldElection.forEach(jobs, job -> copyJob(from.held(), job.getKey()))
+                .thenCompose(copied ->
+                        copyKey(from.held(), PlanKeys.settings(from.held().name()), PlanKeys.settings(target.name())));
+    }
+
+    private static Instant lastSuccess(Side side, String job) {
+        return Optional.ofNullable(side.jobs().get(job))
+                .flatMap(record -> record.totals().lastSuccess())
+                .orElse(Instant.MIN);
+    }
+
+    private CompletionStage<Void> copyJob(HeldElection from, String job) {
+        JobKeys there = new JobKeys(from.name(), job);
+        JobKeys here = new JobKeys(target.name(), job);
+        return copyKey(from, there.slot(), here.slot())
+                .thenCompose(copied -> target.put(here.listing(), ""))
+                .thenCompose(listed -> copyKey(from, there.record(), here.record()));
+    }
+
+    private CompletionStage<Void> copyKey(HeldElection from, String there, String here) {
+        return from.store()
+                .read(there)
+                .thenCompose(found -> found.map(Entry::value)
+                        .map(value -> target.put(here, value))
+                        .orElseGet(CompletableFuture::allOf));
+    }
+
+    private CompletionStage<Void> open(MoveRecord arrival) {
+        return target.jobNames()
+                .thenCompose(names ->
+                        HeldElection.forEach(names, job -> target.changeJob(job, record -> record.heldBy("", 0))))
+                .thenCompose(freed -> target.put(Origins.keyOfMove(target.name()), arrival.text()));
+    }
+
+    /** Names the elections whose leaders have not handed over yet. */
+    List<String> awaited() {
+        return Stream.concat(Stream.of(target), source.stream())
+                .flatMap(side -> side.awaited().stream()
+                        .map(election ->
+                                election + " in " + side.store().guarantees().store()))
+                .toList();
+    }
+
+    /** Releases all elections, and makes every further step fail. */
+    CompletableFuture<Void> release() {
+        return CompletableFuture.allOf(
+                target.release(), source.map(HeldElection::release).orElseGet(CompletableFuture::allOf));
+    }
+}

@@ -1,0 +1,84 @@
+package io.mandate.election.internal.move;
+
+import io.mandate.election.internal.candidate.Campaign;
+import io.mandate.election.internal.candidate.Candidate;
+import io.mandate.election.internal.candidate.ElectionDriver;
+import io.mandate.election.internal.candidate.ElectionSettings;
+import io.mandate.election.internal.candidate.HeldTerm;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds one election during a move. It asks for a turn as a follower with an overdue job does, so a leader of jobs
+ * hands over when none of its runs is under way, and any other leader is asked to finish. Thread-safe.
+ */
+final class Turn extends Campaign {
+    private final ElectionDriver election;
+    private final Candidate candidate;
+    private final CompletableFuture<HeldTerm> first = new CompletableFuture<>();
+    /** Confined to the loop. */
+    private @Nullable HeldTerm term;
+
+    private Turn(ElectionDriver election) {
+        super(election.candidate().threads());
+        this.election = election;
+        this.candidate = election.candidate();
+    }
+
+    /** Begins to campaign. */
+    static Turn ask(ElectionSettings settings) {
+        Turn turn = new Turn(ElectionDriver.open(settings));
+        turn.election.loop().scheduler().execute(() -> turn.candidate.askForTurn(true));
+        turn.election.campaignEndlessly(turn);
+        return turn;
+    }
+
+    /** Completes on the loop with the first term. */
+    CompletableFuture<HeldTerm> term() {
+        return first;
+    }
+
+    /** Releases the election. */
+    CompletableFuture<Void> close() {
+        return election.closeAsync();
+    }
+
+    @Override
+    protected boolean isEndless() {
+        return true;
+    }
+
+    @Override
+    protected boolean movesElection() {
+        return true;
+    }
+
+    @Override
+    protected void began(HeldTerm begun) {
+        term = begun;
+        election.loop().scheduler().execute(() -> first.complete(begun));
+    }
+
+    @Override
+    protected void askedToFinish() {
+        ended();
+    }
+
+    /** Others may have led since, so a later term would be of no use. */
+    @Override
+    protected void ended() {
+        if (term != null) {
+            candidate.workReturned(term, true);
+        }
+    }
+
+    @Override
+    protected void drainOverdue() {
+        // No work runs.
+    }
+
+    @Override
+    protected void complete() {
+        first.completeExceptionally(new IllegalStateException("the store or the runtime was closed"));
+    }
+}

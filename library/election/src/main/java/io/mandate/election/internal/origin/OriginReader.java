@@ -1,0 +1,158 @@
+package io.mandate.election.internal.origin;
+
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.LeaseStore;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the {@link Origins} of a store for the terms that are about to begin there, one request at a time however many
+ * they are. No stage fails. Thread-safe.
+ *
+ * <p>Terms begin without them if they cannot be read again and again, because a user of the store may lack the
+ * permission. That is safe: guards tell such terms apart too, and refuse them if the election was moved.
+ */
+public final class OriginReader {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginReader.class);
+
+    /** Each try follows another request that has succeeded, so an outage does not use them up. */
+    private static final int TRIES_MAX = 5;
+
+    /** How old the origins of a lock's term may be. A lock can be taken thousands of times in a second. */
+    private static final long RECENT_NANOS = 1_000_000_000;
+
+    /** How often a store is asked that has refused. */
+    private static final long REFUSED_NANOS = 60_000_000_000L;
+
+    private final LeaseStore store;
+    private final LongSupplier monotonicNanos;
+
+    private Origins known = Origins.UNKNOWN;
+    /** When the last request was sent whose result stands; null before the first. */
+    private @Nullable Long askedNanos;
+
+    private int failures;
+    private int failedCreations;
+    private boolean reading;
+    /** For those that came while a request was under way, and need a later one. */
+    private @Nullable CompletableFuture<Optional<Origins>> next;
+
+    /** @param store does not throw */
+    public OriginReader(LeaseStore store, LongSupplier monotonicNanos) {
+        this.store = store;
+        this.monotonicNanos = monotonicNanos;
+    }
+
+    /**
+     * Returns the origins for a term that is about to begin, and gives the store's counter an id if it has none.
+     *
+     * @param ofLock whether the request may have begun a second ago; otherwise it begins after this call
+     * @param creation that of the term's key
+     * @return empty if the caller should try again
+     */
+    public CompletionStage<Optional<Origins>> forTerm(boolean ofLock, long creation, long random) {
+        return notOlderThan(ofLock ? RECENT_NANOS : 0)
+                .thenCompose(read -> read.map(found -> withCounter(found, creation, random))
+                        .orElseGet(() -> CompletableFuture.completedFuture(read)));
+    }
+
+    /** Returns the origins for a caller that only reports a token: after a failure, those that were read before. */
+    public CompletionStage<Origins> forReader() {
+        return notOlderThan(0).thenApply(read -> read.orElseGet(this::known));
+    }
+
+    private synchronized Origins known() {
+        return known;
+    }
+
+    private CompletionStage<Optional<Origins>> notOlderThan(long nanos) {
+        CompletableFuture<Optional<Origins>> result;
+        synchronized (this) {
+            long ageMax = failures >= TRIES_MAX ? REFUSED_NANOS : nanos;
+            if (askedNanos != null && monotonicNanos.getAsLong() - askedNanos < ageMax) {
+                return CompletableFuture.completedFuture(Optional.of(known));
+            }
+            if (next == null) {
+                next = new CompletableFuture<>();
+            }
+            result = next;
+        }
+        readIfAwaited();
+        return result.copy();
+    }
+
+    private void readIfAwaited() {
+        CompletableFuture<Optional<Origins>> awaited;
+        synchronized (this) {
+            awaited = next;
+            if (reading || awaited == null) {
+                return;
+            }
+            reading = true;
+            next = null;
+        }
+        long sentNanos = monotonicNanos.getAsLong();
+        Origins.read(store).whenComplete((found, failure) -> {
+            awaited.complete(settle(sentNanos, found, failure));
+            readIfAwaited();
+        });
+    }
+
+    private synchronized Optional<Origins> settle(long sentNanos, Origins found, @Nullable Throwable failure) {
+        reading = false;
+        if (failure == null) {
+            failures = 0;
+            known = found;
+        } else if (failures < TRIES_MAX && ++failures < TRIES_MAX) {
+            return Optional.empty();
+        } else {
+            warn(failure);
+        }
+        askedNanos = sentNanos;
+        return Optional.of(known);
+    }
+
+    private CompletionStage<Optional<Origins>> withCounter(Origins read, long token, long random) {
+        synchronized (this) {
+            if (read.counter() != 0 || failures >= TRIES_MAX || failedCreations >= TRIES_MAX) {
+                return CompletableFuture.completedFuture(Optional.of(read));
+            }
+        }
+        return store.compareAndSet(Origins.COUNTER_KEY, 0, Origins.counterText(random, token), 0)
+                .handle((result, failure) -> created(read, result, failure));
+    }
+
+    private synchronized Optional<Origins> created(Origins read, CasResult result, @Nullable Throwable failure) {
+        if (failure != null) {
+            if (++failedCreations == TRIES_MAX) {
+                warn(failure);
+            }
+            return Optional.empty();
+        }
+        failedCreations = 0;
+        Origins named = read;
+        if (result instanceof CasResult.Written written) {
+            named = read.withCounter(written.entry());
+        } else if (result instanceof CasResult.Refused refused && refused.present() != null) {
+            named = read.withCounter(refused.present());
+        }
+        known = new Origins(named.counter(), named.since(), known.moves());
+        return Optional.of(named);
+    }
+
+    private void warn(Throwable failure) {
+        LOG.warn(
+                "origins-unavailable store=\"{}\" cause=\"{}\" consequence=\"{}\" remedy=\"{}\"",
+                LogText.escaped(store.guarantees().store()),
+                LogText.escaped(Causes.describe(Causes.unwrap(failure))),
+                "moves are not seen, and guards cannot tell this store from another one",
+                "let this user read and write the prefix " + Origins.PREFIX);
+    }
+}

@@ -1,0 +1,93 @@
+package io.mandate.election.internal.origin;
+
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The keys below {@value #PREFIX} of one store: the id of its own counter, and the moves of its elections. They share
+ * one directory, so one request reads them for any number of elections and locks.
+ *
+ * @param counter the id of the store's own counter; 0 if it has none yet
+ * @param since the first token of that counter
+ */
+public record Origins(int counter, long since, List<MoveRecord> moves) {
+    public static final String PREFIX = "mandate/origin/";
+
+    /** Of a store that has not been read. */
+    public static final Origins UNKNOWN = new Origins(0, 0, List.of());
+
+    static final String COUNTER_KEY = PREFIX + "counter";
+
+    private static final String COUNTER_FORMAT = "mandate-counter-1";
+
+    /** Reads them by one linearizable request. Keys of other programs are skipped. */
+    public static CompletionStage<Origins> read(LeaseStore store) {
+        return store.list(PREFIX, LeaseStore.LIST_MAX).thenApply(entries -> {
+            List<MoveRecord> moves = new ArrayList<>();
+            entries.forEach(entry -> MoveRecord.parse(entry.value()).ifPresent(moves::add));
+            Origins found = new Origins(0, 0, List.copyOf(moves));
+            return entries.stream()
+                    .filter(entry -> entry.key().equals(COUNTER_KEY))
+                    .findFirst()
+                    .map(found::withCounter)
+                    .orElse(found);
+        });
+    }
+
+    /** As {@link #read}, for a caller that only reports tokens, and may lack the permission. */
+    public static CompletionStage<Origins> readOrNone(LeaseStore store) {
+        return read(store).exceptionally(failure -> UNKNOWN);
+    }
+
+    /** Returns the key of an election's {@link MoveRecord}. */
+    public static String keyOfMove(String election) {
+        return PREFIX + "=" + URLEncoder.encode(election, StandardCharsets.UTF_8);
+    }
+
+    /** Returns the id of a new counter. */
+    public static int newCounter(long random) {
+        return 1 + Math.floorMod(random, TermOrigin.COUNTER_MAX);
+    }
+
+    static String counterText(long random, long firstToken) {
+        return COUNTER_FORMAT + "\t" + newCounter(random) + "\t" + firstToken;
+    }
+
+    /** Some stores count for each directory. The key's own creation is then below the tokens of all elections. */
+    Origins withCounter(Entry entry) {
+        String[] fields = entry.value().split("\t", -1);
+        try {
+            return fields.length < 3 || !fields[0].equals(COUNTER_FORMAT)
+                    ? this
+                    : new Origins(
+                            (int) MoveRecord.number(fields[1], TermOrigin.COUNTER_MAX),
+                            Math.min(MoveRecord.number(fields[2], Long.MAX_VALUE), entry.creation()),
+                            moves);
+        } catch (NumberFormatException foreign) {
+            return this;
+        }
+    }
+
+    /** Returns the counter of an election: that of the last move of it or of a name above it, or else the store's. */
+    public Origin of(String election) {
+        return moves.stream()
+                .filter(move -> TermOrigin.isWithin(election, move.election()))
+                .max(Comparator.comparingLong(MoveRecord::floor)
+                        .thenComparingInt(move -> move.election().length()))
+                .map(move -> move.originOf(election))
+                .orElseGet(() -> new Origin(counter, since, 0, List.of(), Optional.empty()));
+    }
+
+    /** Returns the record of exactly this election. */
+    public Optional<MoveRecord> moveOf(String election) {
+        return moves.stream().filter(move -> move.election().equals(election)).findFirst();
+    }
+}
