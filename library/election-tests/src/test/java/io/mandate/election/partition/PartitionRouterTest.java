@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartitionRouterTest {
     private static final int PARTITIONS = VirtualWorkload.PARTITIONS;
@@ -102,5 +104,29 @@ class PartitionRouterTest {
         assertThat(ownedBy("a")).isEqualTo(PARTITIONS);
         orders.time.runFor(Duration.ofSeconds(20));
         orders.await("routed to b", () -> ownedBy("b") == PARTITIONS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {PARTITIONS - 4, PARTITIONS + 4})
+    void aRouterWithAnotherNumberOfPartitionsIsRefusedAlsoIfItWasThereBeforeTheMembers(int partitions) {
+        String why = "has " + PARTITIONS + " partitions, not " + partitions;
+        try (PartitionRouter early =
+                process.workload(connection, "orders", partitions, 2).router()) {
+            orders.time.runFor(Duration.ofSeconds(1));
+            assertThat(early.ownerOf("alice")).isEmpty();
+            orders.join("a");
+            orders.awaitOwned("a", PARTITIONS);
+            try (PartitionRouter late =
+                    process.workload(connection, "orders", partitions, 3).router()) {
+                orders.time.runFor(Duration.ofSeconds(1));
+
+                assertThatThrownBy(() -> late.ready().get(10, TimeUnit.SECONDS))
+                        .hasCauseInstanceOf(IllegalStateException.class)
+                        .hasMessageContaining(why);
+                assertThatThrownBy(() -> early.ownerOf("alice")).hasMessageContaining(why);
+                assertThatThrownBy(() -> early.partitionOf("alice")).hasMessageContaining(why);
+                assertThatThrownBy(() -> orders.answer(early.refresh(0))).hasMessageContaining(why);
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.mandate.election.partition;
 import io.mandate.election.internal.loop.Participant;
 import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.plan.PartitionHash;
+import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Backoff;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * Finds the owner of each partition of a workload, for processes that forward requests to the owners. It follows the
  * store's watch, and polls slowly in case the watch is stalled. Its answers may be out of date. So send the token along
  * with each request and let the owner compare it; after a refusal call {@link #refresh}. Thread-safe.
+ *
+ * <p>A router with another number of partitions than its workload would send keys to the wrong members. Once it has
+ * seen an owner, its methods fail with an {@link IllegalStateException} instead.
  */
 public final class PartitionRouter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRouter.class);
@@ -57,6 +61,10 @@ public final class PartitionRouter implements AutoCloseable {
     private boolean membersStale = true;
     private volatile Map<String, MemberRecord> members = Map.of();
     private volatile boolean closed;
+    /** Whether the plan's number of partitions was read since the members have changed. */
+    private volatile boolean compared;
+    /** Why this router must not answer; empty if it may. */
+    private volatile String refusal = "";
 
     PartitionRouter(LeaseStore store, WorkloadKeys keys, int partitions, RuntimeDriver runtime) {
         this.store = store;
@@ -115,14 +123,19 @@ public final class PartitionRouter implements AutoCloseable {
         }
         if (membersStale) {
             membersStale = false;
-            read(reader.members(), found -> members = found, () -> membersStale = true);
+            read(reader.members(), this::updateMembers, () -> membersStale = true);
         } else if (!stale.isEmpty()) {
             List<Integer> some =
                     stale.stream().limit(LeaseStore.BATCH_MAX).boxed().toList();
             some.forEach(stale::clear);
             read(owners(some), found -> update(some, found), () -> some.forEach(stale::set));
         } else {
-            ready.completeAsync(() -> null, runtime.workers());
+            ready.completeAsync(
+                    () -> {
+                        requireSamePartitions();
+                        return null;
+                    },
+                    runtime.workers());
         }
     }
 
@@ -160,7 +173,45 @@ public final class PartitionRouter implements AutoCloseable {
 
     private CompletionStage<List<Optional<Entry>>> owners(List<Integer> some) {
         return ElectionQueue.firstOfEach(
-                store, some.stream().map(keys::election).toList());
+                        store, some.stream().map(keys::election).toList())
+                .thenCompose(found -> comparePartitions(found.stream().anyMatch(Optional::isPresent))
+                        .thenApply(done -> found));
+    }
+
+    /** Members campaign by a plan, so there is one when an owner was read. */
+    private CompletionStage<Void> comparePartitions(boolean owned) {
+        return compared || !owned
+                ? CompletableFuture.completedFuture(null)
+                : store.read(keys.plan()).thenAccept(plan -> plan.ifPresent(this::comparePartitions));
+    }
+
+    private void comparePartitions(Entry plan) {
+        // The members report a plan that cannot be read, and keep their partitions.
+        int planned = Plan.partitionsOf(plan.value());
+        String why = planned == 0 || planned == partitions
+                ? ""
+                : "workload " + keys.workload() + " has " + planned + " partitions, not " + partitions
+                        + ": give the router the number that the members have";
+        if (!why.isEmpty() && !why.equals(refusal)) {
+            LOG.error("router-refused workload={} cause=\"{}\"", LogText.word(keys.workload()), LogText.escaped(why));
+        }
+        refusal = why;
+        compared = true;
+    }
+
+    private void requireSamePartitions() {
+        String why = refusal;
+        if (!why.isEmpty()) {
+            throw new IllegalStateException(why);
+        }
+    }
+
+    /** Other members may be those of a workload that was deleted and made anew. */
+    private void updateMembers(Map<String, MemberRecord> found) {
+        if (!found.keySet().equals(members.keySet())) {
+            compared = false;
+        }
+        members = found;
     }
 
     private void update(List<Integer> some, List<Optional<Entry>> found) {
@@ -176,6 +227,7 @@ public final class PartitionRouter implements AutoCloseable {
 
     /** The partition of a key, as {@link PartitionedWorkload#partitionOf}. */
     public int partitionOf(String key) {
+        requireSamePartitions();
         return PartitionHash.partitionOf(key, partitions);
     }
 
@@ -190,7 +242,10 @@ public final class PartitionRouter implements AutoCloseable {
      * @throws IndexOutOfBoundsException if there is no such partition
      */
     public Optional<PartitionOwner> owner(int partition) {
-        return Optional.ofNullable(owners.get(partition)).map(entry -> toOwner(partition, entry));
+        Entry owner = owners.get(partition);
+        // The refusal is set before the owners are, so it is read after them.
+        requireSamePartitions();
+        return Optional.ofNullable(owner).map(entry -> toOwner(partition, entry));
     }
 
     private PartitionOwner toOwner(int partition, Entry entry) {
@@ -202,7 +257,9 @@ public final class PartitionRouter implements AutoCloseable {
     /** The present owner of a partition, by a linearizable read. Call it after an owner has refused a request. */
     public CompletableFuture<Optional<PartitionOwner>> refresh(int partition) {
         return ElectionQueue.first(store, keys.election(partition))
+                .thenCompose(first -> comparePartitions(first.isPresent()).thenApply(done -> first))
                 .thenApply(first -> {
+                    requireSamePartitions();
                     loop.execute(() -> owners.set(partition, first.orElse(null)));
                     return first.map(entry -> toOwner(partition, entry));
                 })
