@@ -85,7 +85,7 @@ class EmulatedLeasesCostTest {
         }
 
         assertThat(idleRequestsPerSecond("1 election, 3 candidates, TTL " + ttlSeconds + " s"))
-                .isLessThanOrEqualTo(4);
+                .isLessThanOrEqualTo(9.0 / ttlSeconds + 0.2);
         assertThat(leads).filteredOn(CompletableFuture::isDone).hasSize(1);
     }
 

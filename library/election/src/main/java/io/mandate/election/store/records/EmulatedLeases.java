@@ -31,14 +31,14 @@ import java.util.random.RandomGenerator;
  * Kubernetes' leader election and the DynamoDB lock client work in this way too. Unlike these, leases end by
  * compare-and-set only, so a paused holder that wakes cannot take back an ended lease (dynamodb-lock-client #62, #116).
  *
- * <p>A lease ends only while a client observes it. The candidate behind a leader looks at its lease twice in a TTL, so
- * a dead leader is replaced after one to one and a half of it. The lease of that candidate lasts almost twice as long,
- * and that of the others five times, because nobody needs to know at once that they have died. A client that would not
- * stay for so long calls {@link #endIfAbandoned}.
+ * <p>A lease ends only while a client observes it. The candidate behind a leader looks at its lease after each renewal,
+ * so a dead leader is replaced within 1.2 TTLs. The lease of that candidate lasts almost twice as long, and that of the
+ * others five times, because nobody needs to know at once that they have died. A client that would not stay for so long
+ * calls {@link #endIfAbandoned}.
  *
  * <p>Versions are unique within a directory: among keys that are equal up to their last slash. A list has the keys of
  * one directory, without those of the directories below it. A watch looks at the store again and again, unless the
- * store reports changes itself, and notices a change after half a TTL at most.
+ * store reports changes itself, and notices a change after a third of the TTL where it observes a leader.
  *
  * <p>If a lease ends while a key is written with it, the write fails with a {@link StoreException}. The key does not
  * exist then, but the write may have replaced an earlier key.

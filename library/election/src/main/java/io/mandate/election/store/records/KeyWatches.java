@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * key created before them. So every lease is observed by one other client, and not by all. The client that finds a
  * lease ended removes its key, which the others see.
  *
- * <p>A record is polled often after it has changed, and then less and less, down to half the observed lease's TTL. If
- * the store itself watches, only leases are polled.
+ * <p>A record is polled often after it has changed, and then less and less, down to once for each renewal of the
+ * observed lease. If the store itself watches, only leases are polled.
  */
 final class KeyWatches implements Keys.Listener {
     /** The longest pause: a resignation is not noticed later, however long leases last. */
@@ -40,6 +40,10 @@ final class KeyWatches implements Keys.Listener {
 
     /** How late a write may be visible, as a part of the TTL. */
     private static final int LAGS_PER_TTL = 20;
+    /** The same for a leader. With the drift bound, this leaves 0.09 of 1.2 TTLs for the requests of a take-over. */
+    private static final int LEADER_LAGS_PER_TTL = 10;
+
+    private static final int LEADER_RENEWALS_PER_TTL = 3;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -278,20 +282,21 @@ final class KeyWatches implements Keys.Listener {
     }
 
     /**
-     * A holder that waits itself is looked at half as often. The next candidate writes as often as that, and is looked
-     * at just afterwards, if its wall clock agrees with this one.
+     * The TTL counts from when a renewal is seen. So the lease of a leader, and that of the next candidate, is looked
+     * at just after each renewal is due. A wall clock that disagrees with the holder's only shifts the looks.
      */
     private long pauseNanos(LeaseRecord lease) {
         long ttlNanos = lease.ttlMillis() * NANOS_PER_MILLI;
         if (lease.isOf(Holder.LEADING)) {
-            return ttlNanos / 2;
+            return untilAfterWriteNanos(lease, ttlNanos / LEADER_RENEWALS_PER_TTL, ttlNanos / LEADER_LAGS_PER_TTL);
         }
-        if (!lease.isOf(Holder.NEXT)) {
-            return ttlNanos;
-        }
-        long halfLagNanos = ttlNanos / LAGS_PER_TTL / 2;
+        return lease.isOf(Holder.NEXT) ? untilAfterWriteNanos(lease, ttlNanos, ttlNanos / LAGS_PER_TTL) : ttlNanos;
+    }
+
+    /** A look in the second half of the lag counts as the one for that write. */
+    private long untilAfterWriteNanos(LeaseRecord lease, long intervalNanos, long lagNanos) {
         long sinceWriteNanos = loop.now().wallNanos() - lease.writtenAtMillis() * NANOS_PER_MILLI;
-        return halfLagNanos + Math.floorMod(halfLagNanos - sinceWriteNanos, ttlNanos);
+        return lagNanos / 2 + Math.floorMod(lagNanos / 2 - sinceWriteNanos, intervalNanos);
     }
 
     /** Plans the next poll once for all changes of a run of the loop. */

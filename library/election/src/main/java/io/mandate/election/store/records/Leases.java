@@ -79,6 +79,9 @@ final class Leases {
         }
     }
 
+    /** A renewal, and when the holder asked for it. */
+    private record Renewal(Holder holder, Moment asked) {}
+
     private final Records records;
     private final Scheduler loop;
     private final double driftBound;
@@ -343,9 +346,10 @@ final class Leases {
 
     /** Renews a lease. A holder that waits writes nothing as long as its last write holds, and lasts for the TTL. */
     CompletableFuture<Optional<Long>> renew(long leaseId, Holder holder) {
+        Renewal renewal = new Renewal(holder, loop.now());
         Optional<Held> last = heldHere(leaseId);
         if (last.isEmpty()) {
-            return lookAndRenew(leaseId, holder, ATTEMPTS_MAX);
+            return lookAndRenew(leaseId, renewal, ATTEMPTS_MAX);
         }
         LeaseRecord lease = last.get().lease;
         boolean holds = lease.lastsMillis() <= holder.lastsMillis(lease.ttlMillis())
@@ -355,17 +359,19 @@ final class Leases {
                         && last.get().isSettled()
                         && remainingMillis(last.get()) >= lease.ttlMillis()
                 ? CompletableFuture.completedFuture(Optional.of(lease.ttlMillis()))
-                : renewAt(last.get().version, lease, holder, ATTEMPTS_MAX);
+                : renewAt(last.get().version, lease, renewal, ATTEMPTS_MAX);
     }
 
-    private CompletableFuture<Optional<Long>> renewAt(String version, LeaseRecord lease, Holder holder, int attempts) {
+    private CompletableFuture<Optional<Long>> renewAt(
+            String version, LeaseRecord lease, Renewal renewal, int attempts) {
         Moment sent = loop.now();
-        LeaseRecord renewed = lease.renewed(holder, sent.wallTime().toEpochMilli(), connectionOf(lease.leaseId()));
+        LeaseRecord renewed =
+                lease.renewed(renewal.holder, sent.wallTime().toEpochMilli(), connectionOf(lease.leaseId()));
         held.computeIfPresent(numberOf(lease.leaseId()), (number, last) -> last.replacing(lease));
         List<Deletions.Deletion> deleted = deletions.of(lease.leaseId());
         return write(version, renewed).thenCompose(written -> {
             if (written.isEmpty()) {
-                return lookAndRenew(lease.leaseId(), holder, attempts - 1);
+                return afterRefusal(lease, renewal, attempts - 1);
             }
             renewed(written.get(), renewed, sent);
             deletions.renewed(renewed, epoch, deleted);
@@ -373,8 +379,23 @@ final class Leases {
         });
     }
 
+    /**
+     * On a slow store a renewal is sent again before it is answered, and the two writes exclude each other. If the
+     * loser read the record and wrote again, it would in turn defeat the next renewal, until the lease ran out. So it
+     * goes on from this client's last write, and is done if that write was sent after the loser was asked for.
+     */
+    private CompletableFuture<Optional<Long>> afterRefusal(LeaseRecord tried, Renewal renewal, int attempts) {
+        Held last = heldHere(tried.leaseId()).orElse(null);
+        if (last == null || last.lease.renewals() <= tried.renewals() || attempts <= 0) {
+            return lookAndRenew(tried.leaseId(), renewal, attempts);
+        }
+        return last.sent.nanosSince(renewal.asked) > 0
+                ? CompletableFuture.completedFuture(Optional.of(tried.ttlMillis()))
+                : renewAt(last.version, last.lease, renewal, attempts);
+    }
+
     /** A lease on which deleted keys may be back is left to run out: its holder still has terms to end. */
-    private CompletableFuture<Optional<Long>> lookAndRenew(long leaseId, Holder holder, int attempts) {
+    private CompletableFuture<Optional<Long>> lookAndRenew(long leaseId, Renewal renewal, int attempts) {
         long reliedOn = deletions.reliedOn(leaseId);
         return findLiving(leaseId, attempts).thenCompose(living -> {
             if (living.isEmpty()) {
@@ -382,7 +403,7 @@ final class Leases {
             }
             return living.isEmpty() || living.get().lease.renewals() < reliedOn
                     ? CompletableFuture.completedFuture(Optional.empty())
-                    : renewAt(living.get().version, living.get().lease, holder, attempts);
+                    : renewAt(living.get().version, living.get().lease, renewal, attempts);
         });
     }
 
