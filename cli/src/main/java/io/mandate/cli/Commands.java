@@ -16,6 +16,7 @@ import io.mandate.cli.election.HistoryCommand;
 import io.mandate.cli.election.JobsCommand;
 import io.mandate.cli.election.LeaderCommand;
 import io.mandate.cli.election.LockCommand;
+import io.mandate.cli.election.MoveCommand;
 import io.mandate.cli.election.PartitionsCommand;
 import io.mandate.cli.election.ReleaseCommand;
 import io.mandate.cli.election.RunCommand;
@@ -59,6 +60,7 @@ final class Commands {
             "jobs",
             "partitions",
             "drain",
+            "move",
             "store",
             "get",
             "put",
@@ -122,6 +124,7 @@ final class Commands {
             case "jobs" -> JobsCommand.class;
             case "partitions" -> PartitionsCommand.class;
             case "drain" -> DrainCommand.class;
+            case "move" -> MoveCommand.class;
             case "store" -> StoreCommand.class;
             case "get" -> GetCommand.class;
             case "put" -> PutCommand.class;

@@ -9,6 +9,7 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,10 @@ final class ElectionStoreOptions {
     OpenStore open(String election) {
         Optional<String> other = endpoints.otherStore();
         return other.isPresent() ? openOther(other.get(), election) : openGroup(election);
+    }
+
+    Duration timeout() {
+        return timeout.duration;
     }
 
     /** A command may put {@code MANDATE_STORE} among its arguments, where every user could read a password. */

@@ -32,7 +32,7 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Option(names = "--of", required = true, description = "The election or the lock.")
     private String election;
 
-    @Option(names = "--token", required = true, description = "The fencing token of the term.")
+    @Option(names = "--token", required = true, description = "The creation of the term's key.")
     private long token;
 
     /** It gets the user's system properties, such as a trust store, but no agents, whose ports are taken. */
@@ -41,8 +41,8 @@ public final class ReleaseCommand implements Callable<Integer> {
         Stream.of(System.getenv().getOrDefault("MANDATE_JAVA_OPTS", "").split("\\s+"))
                 .filter(option -> option.startsWith("-D") && !option.startsWith("-Dcom.sun.management"))
                 .forEach(jvmOptions::add);
-        List<String> arguments =
-                new ArrayList<>(List.of("release-when-gone", "--of=" + term.election(), "--token=" + term.token()));
+        List<String> arguments = new ArrayList<>(
+                List.of("release-when-gone", "--of=" + term.election(), "--token=" + StoredElections.creationOf(term)));
         arguments.addAll(store.arguments());
         return new Releaser(OwnJvm.command(jvmOptions, arguments), store.variables(open));
     }

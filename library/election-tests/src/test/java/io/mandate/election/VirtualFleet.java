@@ -43,12 +43,20 @@ final class VirtualFleet implements AutoCloseable {
     }
 
     Election join(String name, UnaryOperator<ElectionBuilder> settings) {
+        return join(settings.apply(on(store, name)));
+    }
+
+    /** Describes the candidate of a process in the election {@code shop} of any store. */
+    ElectionBuilder on(SimulatedStore in, String name) {
         VirtualScheduler process = process(name);
-        Election election = settings.apply(process.election(store.client(process), 1)
-                        .name("shop")
-                        .candidate(name)
-                        .executor(new VirtualExecutor(process)))
-                .join();
+        return process.election(in.client(process), 1)
+                .name("shop")
+                .candidate(name)
+                .executor(new VirtualExecutor(process));
+    }
+
+    Election join(ElectionBuilder described) {
+        Election election = described.join();
         elections.add(election);
         return election;
     }

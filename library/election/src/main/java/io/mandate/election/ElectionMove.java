@@ -3,6 +3,8 @@ package io.mandate.election;
 import io.mandate.election.internal.candidate.ElectionSettings;
 import io.mandate.election.internal.move.MoveSettings;
 import io.mandate.election.internal.move.Mover;
+import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
@@ -81,6 +83,23 @@ public final class ElectionMove {
     public ElectionMove timeout(Duration timeout) {
         this.timeout = Objects.requireNonNull(timeout, "timeout");
         return this;
+    }
+
+    /**
+     * Reads whether the move was made before, so that the former store need not be opened.
+     *
+     * @return false also if the target store does not answer
+     * @throws InterruptedException if the calling thread was interrupted
+     */
+    public boolean wasMade() throws InterruptedException {
+        try {
+            return Origins.read(CheckedStore.of(target.store()))
+                    .toCompletableFuture()
+                    .get()
+                    .wasMade(target.options().name(), name);
+        } catch (ExecutionException unanswered) {
+            return false;
+        }
     }
 
     /**

@@ -137,7 +137,18 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("facades", "store", "values")
             .whereLayer("facades")
             .mayOnlyAccessLayers(
-                    "move", "job", "lock", "candidate", "loop", "schedule", "session", "store", "work", "values")
+                    "move",
+                    "origin",
+                    "checked stores",
+                    "job",
+                    "lock",
+                    "candidate",
+                    "loop",
+                    "schedule",
+                    "session",
+                    "store",
+                    "work",
+                    "values")
             .whereLayer("guard")
             .mayOnlyAccessLayers("work", "retry", "drivers' answers", "values")
             .whereLayer("drivers' answers")

@@ -42,10 +42,10 @@ public final class StaleTokenException extends GuardException {
     }
 
     private static StaleTokenException refuse(String resource, Term term, long largest, boolean lasting, String why) {
-        StaleTokenException thrown = new StaleTokenException(resource, term, largest, why);
-        TermAccess.stateOf(term).refused(new Refusal(resource, term.token(), largest, lasting, thrown));
+        TermAccess.stateOf(term)
+                .refused(new Refusal(resource, term.token(), largest, lasting, StaleTokenException.class));
         TermAccess.superseded(term);
-        return thrown;
+        return new StaleTokenException(resource, term, largest, why);
     }
 
     /** The token of the refused term. */

@@ -20,6 +20,6 @@ public final class WrongElectionException extends GuardException {
     /** Also tells the term's candidate, whose log and health then name the resource. */
     WrongElectionException(String resource, String owner, long largestToken, Term term) {
         this(resource, owner, term);
-        TermAccess.stateOf(term).refused(new Refusal(resource, term.token(), largestToken, true, this));
+        TermAccess.stateOf(term).refused(new Refusal(resource, term.token(), largestToken, true, getClass()));
     }
 }

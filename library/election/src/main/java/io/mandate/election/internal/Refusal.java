@@ -5,9 +5,9 @@ package io.mandate.election.internal;
  *
  * @param largestToken the token that the resource has
  * @param lasting whether the next term will be refused too; otherwise a successor may simply have written
- * @param thrown what the guard throws
+ * @param thrown the class of what the guard throws
  */
-public record Refusal(String resource, long token, long largestToken, boolean lasting, RuntimeException thrown) {
+public record Refusal(String resource, long token, long largestToken, boolean lasting, Class<?> thrown) {
     /** What ends a refusal that lasts. */
     public static final String REMEDY = "if the election has another store or name now, or its store was restored or"
             + " emptied, move it with 'mandate move' or ElectionMove";
@@ -20,12 +20,12 @@ public record Refusal(String resource, long token, long largestToken, boolean la
         return "resource " + resource + " has token " + largestToken + " and refuses token " + token + ": " + REMEDY;
     }
 
-    /** Whether work has failed by this refusal. */
-    public boolean caused(Throwable failure) {
+    /** Whether work has failed by a refusal of this kind. */
+    public boolean isKindOf(Throwable failure) {
         Throwable cause = failure;
-        for (int depth = 0; cause != null && cause != thrown && depth < CAUSES_MAX; depth++) {
+        for (int depth = 0; cause != null && !thrown.isInstance(cause) && depth < CAUSES_MAX; depth++) {
             cause = cause.getCause();
         }
-        return cause == thrown;
+        return thrown.isInstance(cause);
     }
 }

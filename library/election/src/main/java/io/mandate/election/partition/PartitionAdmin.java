@@ -1,7 +1,10 @@
 package io.mandate.election.partition;
 
+import io.mandate.election.Leader;
 import io.mandate.election.TermRecord;
 import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.origin.Origin;
+import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.store.CasResult;
@@ -58,9 +61,17 @@ public final class PartitionAdmin {
                 .thenCompose(read -> {
                     int partitions = read.plan().map(Plan::partitions).orElse(0);
                     return owners(partitions)
+                            .thenCombine(Origins.readOrNone(store), this::asOwners)
                             .thenCompose(owners -> since(owners, since).thenApply(times -> state(read, owners, times)));
                 })
                 .toCompletableFuture();
+    }
+
+    private List<Optional<Leader>> asOwners(List<Optional<Entry>> entries, Origins origins) {
+        Origin origin = origins.of(keys.election(0));
+        return entries.stream()
+                .map(owner -> owner.map(entry -> new Leader(entry.value(), origin.token(entry.creation()))))
+                .toList();
     }
 
     /** The entry of each partition's owner. */
@@ -80,7 +91,7 @@ public final class PartitionAdmin {
         return all;
     }
 
-    private CompletionStage<Map<Integer, Instant>> since(List<Optional<Entry>> owners, boolean asked) {
+    private CompletionStage<Map<Integer, Instant>> since(List<Optional<Leader>> owners, boolean asked) {
         CompletionStage<Map<Integer, Instant>> all = CompletableFuture.completedStage(new ConcurrentHashMap<>());
         for (int from = 0; asked && from < owners.size(); from += LeaseStore.BATCH_MAX) {
             int begin = from;
@@ -93,12 +104,12 @@ public final class PartitionAdmin {
         return all;
     }
 
-    private CompletableFuture<Void> since(int partition, Optional<Entry> owner, Map<Integer, Instant> times) {
+    private CompletableFuture<Void> since(int partition, Optional<Leader> owner, Map<Integer, Instant> times) {
         if (owner.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         return TermHistory.read(store, keys.election(partition))
-                .thenAccept(terms -> begin(terms, owner.get().creation()).ifPresent(at -> times.put(partition, at)))
+                .thenAccept(terms -> begin(terms, owner.get().token()).ifPresent(at -> times.put(partition, at)))
                 .toCompletableFuture();
     }
 
@@ -109,21 +120,22 @@ public final class PartitionAdmin {
                 .findFirst();
     }
 
-    private WorkloadState state(WorkloadReader.Result read, List<Optional<Entry>> owners, Map<Integer, Instant> since) {
+    private WorkloadState state(
+            WorkloadReader.Result read, List<Optional<Leader>> owners, Map<Integer, Instant> since) {
         Map<String, Integer> planned = new HashMap<>();
         Map<String, Integer> owned = new HashMap<>();
         List<PartitionState> partitions = new ArrayList<>();
         for (int partition = 0; partition < owners.size(); partition++) {
             int index = partition;
             Optional<String> target = read.plan().flatMap(plan -> plan.owner(index));
-            Optional<Entry> owner = owners.get(partition);
+            Optional<Leader> owner = owners.get(partition);
             target.ifPresent(name -> planned.merge(name, 1, Integer::sum));
-            owner.ifPresent(entry -> owned.merge(entry.value(), 1, Integer::sum));
+            owner.ifPresent(leader -> owned.merge(leader.candidate(), 1, Integer::sum));
             partitions.add(new PartitionState(
                     partition,
                     target,
-                    owner.map(Entry::value),
-                    owner.map(Entry::creation).orElse(0L),
+                    owner.map(Leader::candidate),
+                    owner.map(Leader::token).orElse(0L),
                     Optional.ofNullable(since.get(partition)),
                     Optional.ofNullable(read.settings().pins().get(partition))));
         }

@@ -2,6 +2,7 @@ package io.mandate.election.partition;
 
 import io.mandate.election.internal.loop.Participant;
 import io.mandate.election.internal.loop.RuntimeDriver;
+import io.mandate.election.internal.origin.OriginReader;
 import io.mandate.election.internal.plan.PartitionHash;
 import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.queue.ElectionQueue;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +50,7 @@ public final class PartitionRouter implements AutoCloseable {
     private final WorkloadKeys keys;
     private final int partitions;
     private final WorkloadReader reader;
+    private final OriginReader origins;
     private final Scheduler loop;
     private final RandomGenerator random;
     private final RuntimeDriver runtime;
@@ -60,6 +63,7 @@ public final class PartitionRouter implements AutoCloseable {
     private int failuresInARow;
     private boolean membersStale = true;
     private volatile Map<String, MemberRecord> members = Map.of();
+    private volatile long tokenOffset;
     private volatile boolean closed;
     /** Whether the plan's number of partitions was read since the members have changed. */
     private volatile boolean compared;
@@ -75,6 +79,7 @@ public final class PartitionRouter implements AutoCloseable {
         this.runtime = runtime;
         this.random = new SplittableRandom(runtime.seed());
         this.loop = runtime.openLoop("mandate-router-" + keys.workload());
+        this.origins = new OriginReader(store, () -> loop.now().monotonicNanos());
         this.watch = store.watchKeys(keys.workload() + "/", changed -> loop.execute(() -> changed(changed)));
         loop.execute(this::poll);
         this.participant = new Participant(
@@ -128,7 +133,10 @@ public final class PartitionRouter implements AutoCloseable {
             List<Integer> some =
                     stale.stream().limit(LeaseStore.BATCH_MAX).boxed().toList();
             some.forEach(stale::clear);
-            read(owners(some), found -> update(some, found), () -> some.forEach(stale::set));
+            read(
+                    owners(some).thenCompose(found -> withOffset(some, found)),
+                    found -> update(some, found),
+                    () -> some.forEach(stale::set));
         } else {
             ready.completeAsync(
                     () -> {
@@ -214,6 +222,19 @@ public final class PartitionRouter implements AutoCloseable {
         members = found;
     }
 
+    /** A move changes the offset of the tokens, and then every owner. */
+    private CompletionStage<List<Optional<Entry>>> withOffset(List<Integer> some, List<Optional<Entry>> found) {
+        boolean newOwner = IntStream.range(0, some.size())
+                .anyMatch(i -> found.get(i).isPresent() && !found.get(i).get().equals(owners.get(some.get(i))));
+        if (!newOwner) {
+            return CompletableFuture.completedFuture(found);
+        }
+        return origins.forReader().thenApply(read -> {
+            tokenOffset = read.of(keys.election(0)).offset();
+            return found;
+        });
+    }
+
     private void update(List<Integer> some, List<Optional<Entry>> found) {
         for (int i = 0; i < some.size(); i++) {
             owners.set(some.get(i), found.get(i).orElse(null));
@@ -251,13 +272,15 @@ public final class PartitionRouter implements AutoCloseable {
     private PartitionOwner toOwner(int partition, Entry entry) {
         MemberRecord member = members.get(entry.value());
         return new PartitionOwner(
-                partition, entry.value(), entry.creation(), member == null ? Map.of() : member.labels());
+                partition, entry.value(), tokenOffset + entry.creation(), member == null ? Map.of() : member.labels());
     }
 
     /** The present owner of a partition, by a linearizable read. Call it after an owner has refused a request. */
     public CompletableFuture<Optional<PartitionOwner>> refresh(int partition) {
         return ElectionQueue.first(store, keys.election(partition))
                 .thenCompose(first -> comparePartitions(first.isPresent()).thenApply(done -> first))
+                .thenCompose(
+                        first -> withOffset(List.of(partition), List.of(first)).thenApply(same -> first))
                 .thenApply(first -> {
                     requireSamePartitions();
                     loop.execute(() -> owners.set(partition, first.orElse(null)));

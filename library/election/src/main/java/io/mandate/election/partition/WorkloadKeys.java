@@ -38,7 +38,7 @@ record WorkloadKeys(String workload) {
     }
 
     String members() {
-        return workload + MEMBERS + "/";
+        return PlanKeys.members(workload);
     }
 
     String memberElection(String member) {

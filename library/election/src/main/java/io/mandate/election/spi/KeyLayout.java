@@ -1,10 +1,13 @@
 package io.mandate.election.spi;
 
 import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.plan.PlanKeys;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * Tells which elections and workloads a store has, to a tool that reads its keys by other means than a
@@ -27,6 +30,21 @@ public final class KeyLayout {
     /** The election whose history has this key; empty for any other key. */
     public static Optional<String> electionOfHistory(String key) {
         return TermHistory.electionOf(key);
+    }
+
+    /** What the keys of all {@linkplain io.mandate.election.ElectionMove moves} begin with. */
+    public static String movePrefix() {
+        return Origins.PREFIX;
+    }
+
+    /**
+     * Returns what the tokens of each election have more than the creations of its candidates' keys.
+     *
+     * @param moves the values of the keys with the {@link #movePrefix}
+     */
+    public static ToLongFunction<String> tokenOffsets(List<String> moves) {
+        Origins origins = Origins.ofMoves(moves);
+        return election -> origins.of(election).offset();
     }
 
     /** The key of a workload's plan. */

@@ -3,6 +3,8 @@ package io.mandate.election.internal.job;
 import io.mandate.election.JobRun;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.candidate.HeldTerm;
 import io.mandate.election.internal.handover.JobActivity;
@@ -13,6 +15,7 @@ import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.internal.schedule.SlotRecord;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -62,6 +65,7 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
     private final HandOverDriver handOver;
     private final Runnable retired;
     private final JobRecords records;
+    private final OwnRun ownRun;
     private final JobRules rules;
     private final JobReports reports;
     private final Scheduler scheduler;
@@ -83,6 +87,7 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         this.handOver = handOver;
         this.retired = retired;
         this.records = job.records();
+        this.ownRun = records.ownRun();
         this.rules = job.rules();
         this.reports = job.reports();
         this.scheduler = election.loop().scheduler();
@@ -109,20 +114,30 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
                 }
             });
         } else if (holder.token() > term.token()) {
-            // Ending the term would not help if the record came from another store.
-            records.refuse(
-                    "a term with the larger token " + holder.token() + " has the job; if that is no term of this"
-                            + " store, delete the key",
-                    this::read);
+            refuse(holder.token());
         } else {
             adopt();
+        }
+    }
+
+    /** Another term helps only if this one has begun without knowing the store's moves. */
+    private void refuse(long larger) {
+        if (TermOrigin.counterOf(term.origin().writer()) == 0) {
+            term.refused(new Refusal("job " + job.name(), term.token(), larger, true, StoreException.class));
+            term.endHere(TermEnd.SUPERSEDED);
+            hold();
+        } else {
+            records.refuse("a term with the larger token " + larger + " has the job; " + Refusal.REMEDY, this::read);
         }
     }
 
     private void adopt() {
         now = scheduler.now().wallTime();
         records.slot().ifPresent(claim -> logIfAhead(claim.slot()));
-        records.write(rules.taken(records.current(now), term.election(), term.token()), written -> {
+        ownRun.lostFrom(records.slot()).ifPresent(own -> reports.recordWentBack(own.slot(), records.slot()));
+        JobRecord taken = rules.taken(records.current(now), term.election(), term.token());
+        ownRun.decided(taken);
+        records.write(taken, written -> {
             if (written) {
                 step();
             } else {
@@ -149,6 +164,10 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
     private void decide() {
         if (term.isOver()) {
             enter(Stage.HELD, "the end of its term");
+            return;
+        }
+        if (ownRun.isAheadOf(stored())) {
+            read();
             return;
         }
         reports.found(stored());
@@ -184,8 +203,8 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
     /** Reports first: a slot that is reported twice does less harm than one that is lost in silence. */
     @Override
     public void note(JobStep.Note step) {
-        step.cutOff().ifPresent(reports::cutOff);
-        step.skipped().ifPresent(reports::skipped);
+        report(step);
+        ownRun.decided(step.changed());
         enter(Stage.READING, "the store, to record which slots do not run");
         JobRecord before = stored();
         // The time stays, or a slow store would make each next slot too late in turn.
@@ -194,6 +213,11 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
                         ? step.changed()
                         : step.changed().with(record.control()),
                 this::decide);
+    }
+
+    private void report(JobStep.Note step) {
+        step.cutOff().ifPresent(reports::cutOff);
+        step.skipped().ifPresent(reports::skipped);
     }
 
     @Override
@@ -212,7 +236,11 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
             } else if (run.requested()) {
                 run(step);
             } else {
-                writeSlot(new SlotRecord(run.slot(), term.token(), Optional.empty()), () -> run(step));
+                SlotRecord claim = new SlotRecord(run.slot(), term.token(), Optional.empty());
+                writeSlot(claim, () -> {
+                    ownRun.began(claim);
+                    run(step);
+                });
             }
         });
     }
@@ -245,17 +273,42 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         work = null;
         if (term.isOver()) {
             reports.returnedLate(run);
+            term.refusal().filter(last -> thrown != null).ifPresent(refusal -> cutOffBy(refusal, run));
             retired.run();
             return;
         }
-        reports.returned(run, thrown);
+        Optional<Refusal> refusal = term.refusal().filter(last -> thrown != null && last.isKindOf(thrown));
+        JobRun ended = refusal.map(by -> JobRules.ended(run, run.ended(), run.result(), by.text()))
+                .orElse(run);
+        reports.returned(ended, thrown);
+        record(ended, refusal.isPresent());
+    }
+
+    /** The next leader would count the run too, but does not know why it was cut off. */
+    private void cutOffBy(Refusal refusal, JobRun run) {
+        reports.refused(refusal.text());
+        if (!run.requested()) {
+            ownRun.refused();
+        }
+        JobStep.Note cutOff =
+                rules.refused(stored(), run, refusal.text(), scheduler.now().wallTime());
+        records.offer(cutOff.changed(), () -> report(cutOff));
+    }
+
+    private void record(JobRun run, boolean refused) {
         enter(Stage.RECORDING, "the store, to record that the slot at " + run.slot() + " was run");
+        SlotRecord end = new SlotRecord(run.slot(), term.token(), run.ended());
+        if (!run.requested() && refused) {
+            ownRun.refused();
+        } else if (!run.requested()) {
+            ownRun.ended(end);
+        }
         Duration retryPause = RETRIES.pause(run.attempt() - 1, election.loop().random());
-        update(record -> rules.returned(record, run, retryPause), () -> {
+        update(record -> rules.returned(record, run, retryPause, refused), () -> {
             if (run.requested()) {
                 step();
             } else {
-                writeSlot(new SlotRecord(run.slot(), term.token(), run.ended()), this::step);
+                writeSlot(end, this::step);
             }
         });
     }

@@ -44,6 +44,7 @@ final class JobRecords {
     private final Runnable retryChanged;
     private final Stored<JobRecord> job;
     private final Stored<SlotRecord> slot;
+    private final OwnRun ownRun = new OwnRun();
     /** When the job came to be here; null once the store has had a record of it. */
     private @Nullable Instant since;
     /** Answers to requests of an earlier epoch are ignored. */
@@ -86,9 +87,14 @@ final class JobRecords {
         return Optional.ofNullable(slot.value);
     }
 
-    /** The job as both records show it. */
+    OwnRun ownRun() {
+        return ownRun;
+    }
+
+    /** The job as both records and this candidate's last run show it. */
     JobRecord current(Instant now) {
-        return rules.withNext(rules.current(job(), slot(), Objects.requireNonNullElse(since, now), now));
+        return rules.withNext(
+                rules.current(job(), ownRun.orStored(slot()), Objects.requireNonNullElse(since, now), now));
     }
 
     /** When the next request is due after a failure; empty otherwise. */
@@ -126,6 +132,16 @@ final class JobRecords {
             noteJob();
             written.accept(done);
         });
+    }
+
+    /** Tries once to write the job's record, and nothing waits for that. It fails if a later term has taken the job. */
+    void offer(JobRecord next, Runnable written) {
+        store.compareAndSet(job.key, job.version, JobRecordText.write(rules.withNext(next)), 0)
+                .whenComplete((result, failure) -> {
+                    if (result instanceof CasResult.Written) {
+                        loop.execute(written);
+                    }
+                });
     }
 
     /** Writes the slot record. The callback gets false if another was there, which {@link #slot} returns then. */

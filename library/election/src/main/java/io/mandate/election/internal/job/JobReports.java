@@ -5,12 +5,14 @@ import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.SkippedSlots;
 import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.SlotRecord;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Seldom;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +68,16 @@ public final class JobReports {
 
     void recordDeleted(String key) {
         LOG.warn("schedule-record-deleted {} key={}", fields, LogText.word(key));
+    }
+
+    void recordWentBack(Instant ran, Optional<SlotRecord> stored) {
+        LOG.warn(
+                "schedule-record-went-back {} ran={} stored={} cause=\"{}\" consequence=\"{}\"",
+                fields,
+                ran,
+                stored.map(slot -> slot.slot().toString()).orElse("none"),
+                "the store has lost acknowledged writes, as after a restore or an asynchronous failover",
+                "this candidate goes on after its own run; others may repeat slots");
     }
 
     /** The job was read or written. */
@@ -145,6 +157,11 @@ public final class JobReports {
     /** The work has returned after its term. The next leader counts it. */
     public void returnedLate(JobRun run) {
         LOG.warn("scheduled-run-cut-off {} slot={} cause=\"its term is over\"", fields, run.slot());
+    }
+
+    /** A guard has ended the term of the last run here. */
+    void refused(String why) {
+        runFailure = why;
     }
 
     /** The store has a run of an earlier term that never ended. */

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>Hold the target, and then the source. From here on no term of either is valid.
- *   <li>Close the source: its record says that the election has left, and so does each job.
+ *   <li>Close the source: its record says that the election has left, and so does each job. A workload drains.
  *   <li>Copy the jobs.
  *   <li>Open the target with a new counter.
  * </ol>
@@ -61,9 +61,7 @@ final class MoveAttempt {
 
     private CompletionStage<Optional<MoveRecord>> unlessDone(Step step) {
         return target.origins()
-                .thenCompose(origins -> origins.moveOf(move.election())
-                                .filter(last -> last.hasArrivedBy(move.name()))
-                                .isPresent()
+                .thenCompose(origins -> origins.wasMade(move.election(), move.name())
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : step.take());
     }
@@ -105,11 +103,14 @@ final class MoveAttempt {
 
     private CompletionStage<Void> close(Side from, long floor) {
         HeldElection held = from.held();
+        WorkloadMove workload = new WorkloadMove(held, clocks);
         return held.put(
                         Origins.keyOfMove(held.name()),
                         Counters.departure(move, from.origins(), floor).text())
                 .thenCompose(written -> HeldElection.forEach(
-                        from.jobs().keySet(), job -> held.changeJob(job, record -> departed(record, held.name()))));
+                        from.jobs().keySet(), job -> held.changeJob(job, record -> departed(record, held.name()))))
+                .thenCompose(marked -> workload.dismissMembers())
+                .thenCompose(dismissed -> workload.drained());
     }
 
     private static JobRecord departed(JobRecord job, String election) {
@@ -151,9 +152,9 @@ final class MoveAttempt {
 
     private CompletionStage<Void> open(MoveRecord arrival) {
         return target.jobNames()
-                .thenCompose(names ->
-                        HeldElection.forEach(names, job -> target.changeJob(job, record -> record.heldBy("", 0))))
-                .thenCompose(freed -> target.put(Origins.keyOfMove(target.name()), arrival.text()));
+                .thenCompose(names -> HeldElection.forEach(names, job -> target.changeJob(job, JobRecord::arrived)))
+                .thenCompose(freed -> target.put(Origins.keyOfMove(target.name()), arrival.text()))
+                .thenCompose(opened -> new WorkloadMove(target, clocks).dismissMembers());
     }
 
     /** Names the elections whose leaders have not handed over yet. */

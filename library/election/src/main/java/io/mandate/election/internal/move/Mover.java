@@ -96,10 +96,13 @@ public final class Mover {
 
     private void timedOut() {
         List<String> awaited = attempt == null ? List.of() : attempt.awaited();
-        String why = lastFailure != null && awaited.isEmpty()
-                ? Causes.describe(lastFailure)
-                : "it has not got its turn in " + String.join(" and ", awaited)
-                        + ", whose leader is still at work or whose store does not answer";
+        String why = "a store does not answer, or the partitions have not drained";
+        if (!awaited.isEmpty()) {
+            why = "it has not got its turn in " + String.join(" and ", awaited)
+                    + ", whose leader is still at work or whose store does not answer";
+        } else if (lastFailure != null) {
+            why = Causes.describe(lastFailure);
+        }
         end(
                 false,
                 new StoreException("move '" + move.name() + "' of election " + move.election() + " was not done within "

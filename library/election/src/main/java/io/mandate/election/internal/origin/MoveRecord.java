@@ -32,11 +32,6 @@ public record MoveRecord(
      */
     public record Arrival(int counter, long offset, long lead, boolean spread, List<String> formerElections) {}
 
-    /** Whether a move of this name has brought the election here, now or earlier. */
-    public boolean hasArrivedBy(String move) {
-        return arrivals().contains(move);
-    }
-
     /** The names of the moves that have brought the election here, the latest first. */
     public List<String> arrivals() {
         List<String> names = new ArrayList<>(earlierNames);

@@ -5,7 +5,6 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,15 +30,23 @@ public record Origins(int counter, long since, List<MoveRecord> moves) {
     /** Reads them by one linearizable request. Keys of other programs are skipped. */
     public static CompletionStage<Origins> read(LeaseStore store) {
         return store.list(PREFIX, LeaseStore.LIST_MAX).thenApply(entries -> {
-            List<MoveRecord> moves = new ArrayList<>();
-            entries.forEach(entry -> MoveRecord.parse(entry.value()).ifPresent(moves::add));
-            Origins found = new Origins(0, 0, List.copyOf(moves));
+            Origins found = ofMoves(entries.stream().map(Entry::value).toList());
             return entries.stream()
                     .filter(entry -> entry.key().equals(COUNTER_KEY))
                     .findFirst()
                     .map(found::withCounter)
                     .orElse(found);
         });
+    }
+
+    /** Returns the moves among these values, without the store's counter. */
+    public static Origins ofMoves(List<String> values) {
+        return new Origins(
+                0,
+                0,
+                values.stream()
+                        .flatMap(value -> MoveRecord.parse(value).stream())
+                        .toList());
     }
 
     /** As {@link #read}, for a caller that only reports tokens, and may lack the permission. */
@@ -84,6 +91,11 @@ public record Origins(int counter, long since, List<MoveRecord> moves) {
                         .thenComparingInt(move -> move.election().length()))
                 .map(move -> move.originOf(election))
                 .orElseGet(() -> new Origin(counter, since, 0, List.of(), Optional.empty()));
+    }
+
+    /** Whether a move of this name has brought the election here, now or earlier. */
+    public boolean wasMade(String election, String move) {
+        return moveOf(election).filter(last -> last.arrivals().contains(move)).isPresent();
     }
 
     /** Returns the record of exactly this election. */

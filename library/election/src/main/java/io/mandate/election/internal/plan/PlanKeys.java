@@ -11,6 +11,11 @@ public final class PlanKeys {
 
     private PlanKeys() {}
 
+    /** The prefix of the keys of all members. */
+    public static String members(String workload) {
+        return workload + "/members/";
+    }
+
     /** The key of what operators have set. */
     public static String settings(String workload) {
         return assignment(workload) + "settings";

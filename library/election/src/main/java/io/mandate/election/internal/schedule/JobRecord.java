@@ -100,7 +100,13 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         }
     }
 
-    /** The job in the hands of another term; of none for the token 0. */
+    /** The job after a move: no term has it, and a slot that waits to be repeated is due at once. */
+    public JobRecord arrived() {
+        Optional<Repeat> due = progress.repeat.map(it -> new Repeat(it.slot, it.attempt, it.slot, it.until));
+        return heldBy("", 0).with(progress.withRepeat(due));
+    }
+
+    /** The job in the hands of another term. */
     public JobRecord heldBy(String election, long token) {
         return new JobRecord(new Holder(election, token, holder.schedule), control, progress, totals);
     }

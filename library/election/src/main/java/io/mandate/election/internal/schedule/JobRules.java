@@ -2,6 +2,7 @@ package io.mandate.election.internal.schedule;
 
 import io.mandate.election.FailedRuns;
 import io.mandate.election.JobRun;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.Schedule;
 import io.mandate.election.SkippedSlots;
 import io.mandate.election.SkippedSlots.Reason;
@@ -123,7 +124,7 @@ public final class JobRules {
             return silently(job.with(
                     progress.from(now, now).withRunning(Optional.empty()).withRepeat(Optional.empty())));
         } else if (progress.running().isPresent()) {
-            return cutOff(job, progress.running().get(), now);
+            return cutOff(job, ended(progress.running().get(), Optional.empty(), JobRun.Result.CUT_OFF, ""), now);
         } else if (control.requested().isPresent()) {
             return new JobStep.Begin(control.requested().get(), 1, true);
         } else if (control.paused()) {
@@ -192,10 +193,34 @@ public final class JobRules {
                 found));
     }
 
-    private JobStep cutOff(JobRecord job, JobRun run, Instant now) {
-        JobRun cut = ended(run, Optional.empty(), JobRun.Result.CUT_OFF, "");
+    /**
+     * Counts a run whose term a guard has ended.
+     *
+     * @param why for the job's status
+     */
+    public JobStep.Note refused(JobRecord job, JobRun run, String why, Instant now) {
+        JobRun cut = ended(run, Optional.empty(), JobRun.Result.CUT_OFF, why);
+        return keptDue(over(job, cut, now), run, now)
+                .map(kept -> new JobStep.Note(kept, Optional.of(cut), Optional.empty()))
+                .orElseGet(() -> cutOff(job, cut, now));
+    }
+
+    /**
+     * A slot that has to be caught up stays due while a guard refuses it, and uses up no attempt. The pauses grow,
+     * because each refusal may end the term, and with it the runs of the other jobs.
+     */
+    private Optional<JobRecord> keptDue(JobRecord counted, JobRun run, Instant now) {
+        if (policy.missedRuns() != MissedRuns.CATCH_UP || run.requested()) {
+            return Optional.empty();
+        }
+        Instant at = earlier(later(now, now.plus(Duration.between(run.slot(), now))), now.plus(RETRY_PAUSE_MAX));
+        Repeat repeat = new Repeat(run.slot(), run.attempt(), at, Optional.empty());
+        return Optional.of(counted.with(counted.progress().withRepeat(Optional.of(repeat))));
+    }
+
+    private JobStep.Note cutOff(JobRecord job, JobRun cut, Instant now) {
         JobRecord counted = over(job, cut, now);
-        if (run.requested()) {
+        if (cut.requested()) {
             return new JobStep.Note(counted, Optional.of(cut), Optional.empty());
         }
         boolean wanted = switch (policy.missedRuns()) {
@@ -203,8 +228,8 @@ public final class JobRules {
             case LATEST -> next(counted.progress()).isAfter(now);
             case SKIP -> false;
         };
-        if (wanted && run.attempt() < policy.attemptsMax()) {
-            Repeat repeat = new Repeat(run.slot(), run.attempt() + 1, now, Optional.empty());
+        if (wanted && cut.attempt() < policy.attemptsMax()) {
+            Repeat repeat = new Repeat(cut.slot(), cut.attempt() + 1, now, Optional.empty());
             return new JobStep.Note(
                     counted.with(counted.progress().withRepeat(Optional.of(repeat))),
                     Optional.of(cut),
@@ -213,7 +238,7 @@ public final class JobRules {
         return new JobStep.Note(
                 counted.with(counted.totals().plusSkips(1)),
                 Optional.of(cut),
-                Optional.of(new SkippedSlots(run.slot(), run.slot(), 1, Reason.CUT_OFF)));
+                Optional.of(new SkippedSlots(cut.slot(), cut.slot(), 1, Reason.CUT_OFF)));
     }
 
     /** A run that begins now. */
@@ -258,13 +283,18 @@ public final class JobRules {
      * The job after a run has returned; unchanged if that is recorded already.
      *
      * @param retryPause the time until the slot runs again, if the run has failed and the policy allows that
+     * @param refused whether it has failed because a guard's resource belongs to another election
      */
-    public JobRecord returned(JobRecord job, JobRun run, Duration retryPause) {
+    public JobRecord returned(JobRecord job, JobRun run, Duration retryPause, boolean refused) {
         if (job.progress().running().isEmpty()) {
             return job;
         }
         Instant end = run.ended().orElseThrow();
         JobRecord counted = over(job, run, end);
+        Optional<JobRecord> kept = refused ? keptDue(counted, run, end) : Optional.empty();
+        if (kept.isPresent()) {
+            return kept.get();
+        }
         boolean retried = policy.failedRuns() == FailedRuns.RETRY
                 && run.result() != JobRun.Result.SUCCEEDED
                 && !run.requested()

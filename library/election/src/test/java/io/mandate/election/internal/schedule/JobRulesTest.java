@@ -66,7 +66,10 @@ class JobRulesTest {
         ran.add(begin.slot());
         JobRun run = JobRules.running(begin, "here", from);
         job = rules.returned(
-                JobRules.begun(job, run), JobRules.ended(run, Optional.of(to), JobRun.Result.SUCCEEDED, ""), MINUTE);
+                JobRules.begun(job, run),
+                JobRules.ended(run, Optional.of(to), JobRun.Result.SUCCEEDED, ""),
+                MINUTE,
+                false);
     }
 
     private static Instant hours(int hours) {
@@ -208,7 +211,7 @@ class JobRulesTest {
         JobRun run = JobRules.running(new JobStep.Begin(NOON, 1, false), "here", NOON);
         JobRun failed =
                 JobRules.ended(run, Optional.of(NOON), JobRun.Result.FAILED, "a\tb\nc\ud800" + "😀".repeat(900));
-        job = rules.returned(JobRules.begun(job, run), failed, MINUTE);
+        job = rules.returned(JobRules.begun(job, run), failed, MINUTE, false);
         String text = JobRecordText.write(job);
         assertThat(StandardCharsets.UTF_8.newEncoder().canEncode(text)).isTrue();
         assertThat(text).hasSizeLessThan(1_000);

@@ -3,8 +3,10 @@ package io.mandate.spring.boot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
@@ -24,6 +26,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
     private final boolean enabled;
     private final ApplicationEventPublisher events;
     private final Map<String, ApplicationCandidate> candidates = new ConcurrentSkipListMap<>();
+    private final Set<String> lockNames = new ConcurrentSkipListSet<>();
 
     /** Completes at the stop; null while it does not run. */
     private volatile @Nullable CompletableFuture<Boolean> running;
@@ -59,6 +62,15 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
     /** All candidates, in the order of their elections' names. */
     public List<ApplicationCandidate> all() {
         return List.copyOf(candidates.values());
+    }
+
+    /** The names of the locks of {@link WithLock}, without their keys, in their order. */
+    public List<String> lockNames() {
+        return List.copyOf(lockNames);
+    }
+
+    void addLock(String name) {
+        lockNames.add(name);
     }
 
     /**

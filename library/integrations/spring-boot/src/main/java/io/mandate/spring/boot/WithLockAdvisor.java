@@ -83,6 +83,11 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
         }
     }
 
+    /** The name in the annotation of a method that was checked. */
+    String nameOf(Method method, Class<?> type) {
+        return lock(method, type).name;
+    }
+
     private Lock lock(Method called, Class<?> type) {
         MethodClassKey key = new MethodClassKey(called, type);
         Lock known = locks.get(key);

@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,8 @@ final class ElectionIndex {
     private static final int INDEXED_KEY_BYTES = 640;
 
     private static final int KEY_BYTES_MAX = 1_024;
+    private static final int MOVES_MAX = 1_000;
+    private static final int MOVE_BYTES_MAX = 8_192;
 
     /** The index of a group for all its consoles, made again when the keyspace has changed. Only for their thread. */
     static final class Latest {
@@ -66,11 +69,19 @@ final class ElectionIndex {
     private final SortedSet<String> elections = new TreeSet<>();
     private final SortedMap<String, Integer> workloads = new TreeMap<>();
     private final Map<String, Integer> owned = new HashMap<>();
+    private final ToLongFunction<String> tokenOffsets;
     private boolean incomplete;
 
     private ElectionIndex(Keyspace keyspace, int keysMax) {
         this.keysMax = keysMax;
         this.revision = keyspace.revision();
+        this.tokenOffsets = KeyLayout.tokenOffsets(
+                KeySection.first(keyspace, KeyRange.prefix(Bytes.utf8(KeyLayout.movePrefix())), MOVES_MAX)
+                        .keyValues()
+                        .stream()
+                        .filter(move -> move.value().size() <= MOVE_BYTES_MAX)
+                        .map(move -> text(move.value()))
+                        .toList());
         addCandidates(keyspace);
         // An election without candidates is the one that an operator looks for.
         Outcome.Ranged histories =
@@ -161,6 +172,14 @@ final class ElectionIndex {
     /** The leader first. */
     List<KeyValue> candidates(String election) {
         return queues.getOrDefault(election, List.of());
+    }
+
+    /** The token of the leader; 0 if there is none. */
+    long token(String election) {
+        List<KeyValue> queue = candidates(election);
+        return queue.isEmpty()
+                ? 0
+                : tokenOffsets.applyAsLong(election) + queue.get(0).createRevision();
     }
 
     String notice() {

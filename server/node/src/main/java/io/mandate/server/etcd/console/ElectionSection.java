@@ -28,9 +28,10 @@ record ElectionSection(Replica replica, ElectionIndex.Latest latest, LeaseSectio
         String chosen = request.getName().isEmpty() ? names.stream().findFirst().orElse("") : request.getName();
         if (!chosen.isEmpty() && ElectionIndex.isVisible(chosen, caller)) {
             shown.add(chosen);
-            view.setElection(detail(chosen, index.candidates(chosen), caller));
+            view.setElection(detail(chosen, index.candidates(chosen), caller).setToken(index.token(chosen)));
         }
-        shown.forEach(name -> view.addElections(row(name, index.candidates(name))));
+        shown.forEach(
+                name -> view.addElections(row(name, index.candidates(name)).setToken(index.token(name))));
         return leases.times(view.getElectionsList().stream().map(ElectionRow::getLease))
                 .thenApply(view::addAllLeases);
     }
@@ -39,16 +40,13 @@ record ElectionSection(Replica replica, ElectionIndex.Latest latest, LeaseSectio
         ElectionRow.Builder row = ElectionRow.newBuilder().setName(name).setCandidates(candidates.size());
         candidates.stream()
                 .findFirst()
-                .ifPresent(leader -> row.setLeader(Section.shortened(leader.value()))
-                        .setToken(leader.createRevision())
-                        .setLease(leader.leaseId()));
+                .ifPresent(leader ->
+                        row.setLeader(Section.shortened(leader.value())).setLease(leader.leaseId()));
         return row;
     }
 
     private ElectionDetail.Builder detail(String name, List<KeyValue> candidates, Caller caller) {
-        ElectionDetail.Builder detail = ElectionDetail.newBuilder()
-                .setName(name)
-                .setToken(candidates.isEmpty() ? 0 : candidates.get(0).createRevision());
+        ElectionDetail.Builder detail = ElectionDetail.newBuilder().setName(name);
         candidates.stream()
                 .limit(ROWS_MAX)
                 .forEach(candidate -> detail.addCandidates(Section.shortened(candidate.value())));

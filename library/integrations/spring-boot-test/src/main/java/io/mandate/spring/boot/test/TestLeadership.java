@@ -5,6 +5,7 @@ import static io.mandate.testkit.Eventually.eventually;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
+import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.LeadershipGainedEvent;
@@ -77,8 +78,8 @@ public final class TestLeadership {
 
     private Optional<Long> leaseOf(Term term) {
         return store.list(term.election() + "/", LeaseStore.LIST_MAX).toCompletableFuture().join().stream()
-                .filter(key ->
-                        key.creation() == term.token() && !term.remaining().isZero())
+                .filter(key -> key.creation() == StoredElections.creationOf(term)
+                        && !term.remaining().isZero())
                 .map(key -> key.leaseId())
                 .findAny();
     }

@@ -39,6 +39,8 @@ final class BareDurations implements BindHandler {
                         StoreProperties.class,
                         "mandate.guard",
                         GuardProperties.class,
+                        "mandate.move",
+                        MoveProperties.class,
                         "mandate.jobs",
                         JobProperties.class)
                 .forEach((prefix, type) -> Binder.get(environment)

@@ -7,6 +7,7 @@ import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.Elections;
+import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderAnnotationsConfiguration;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
@@ -21,13 +22,16 @@ import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -44,7 +48,7 @@ import org.springframework.util.ClassUtils;
  * Integration it has.
  */
 @AutoConfiguration
-@EnableConfigurationProperties(MandateProperties.class)
+@EnableConfigurationProperties({MandateProperties.class, MoveProperties.class})
 @Import({StoreConfiguration.class, LeaderAnnotationsConfiguration.class, ActuatorConfiguration.class})
 public class MandateAutoConfiguration {
     private static final String THREADS = "mandate-task-";
@@ -106,6 +110,26 @@ public class MandateAutoConfiguration {
                 stopTimeout(context.getEnvironment()),
                 context,
                 properties.enabled());
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "mandate.enabled", matchIfMissing = true)
+    MoveAtStart mandateMove(
+            MoveProperties move,
+            MandateProperties properties,
+            JobProperties jobs,
+            Elections elections,
+            ApplicationCandidates candidates,
+            ObjectProvider<DataSource> dataSources,
+            ConfigurableApplicationContext context) {
+        Environment environment = context.getEnvironment();
+        return new MoveAtStart(
+                move,
+                elections,
+                candidates,
+                defaultElection(properties, environment),
+                jobs.spread(),
+                from -> StoreConfiguration.openFormer(from, dataSources, environment, context.getBeanFactory()));
     }
 
     private static String defaultElection(MandateProperties properties, Environment environment) {

@@ -12,6 +12,7 @@ import io.mandate.spring.boot.ApplicationCandidates;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -52,6 +53,9 @@ public final class MandateEndpoint {
         Map<String, Object> report = new ConcurrentSkipListMap<>();
         report.put("candidate", election.candidate());
         report.put("state", election.health().state().name());
+        Optional.of(election.health().refusal())
+                .filter(refusal -> !refusal.isEmpty())
+                .ifPresent(refusal -> report.put("refusal", refusal));
         Map<String, Map<String, Object>> jobs = new ConcurrentSkipListMap<>();
         schedules.forEach(schedule -> jobs.put(schedule.name(), describe(schedule.health())));
         report.put("jobs", jobs);

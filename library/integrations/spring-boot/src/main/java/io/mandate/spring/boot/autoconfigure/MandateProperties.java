@@ -101,7 +101,7 @@ public record MandateProperties(
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         ConfigurationPropertySources.get(environment)
                 .forEach(source -> sources.add(
-                        source.filter(name -> !name.toString().matches("mandate\\.(store|guard|jobs)\\..*"))));
+                        source.filter(name -> !name.toString().matches("mandate\\.(store|guard|jobs|move)\\..*"))));
         new Binder(sources, new PropertySourcesPlaceholdersResolver(environment))
                 .bind(
                         "mandate",

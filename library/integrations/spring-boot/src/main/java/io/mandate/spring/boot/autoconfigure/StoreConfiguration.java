@@ -10,6 +10,7 @@ import io.mandate.store.jdbc.JdbcOptions;
 import io.mandate.store.jdbc.JdbcStore;
 import jakarta.annotation.PreDestroy;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import javax.sql.DataSource;
@@ -59,6 +60,23 @@ class StoreConfiguration {
             return store;
         } catch (IllegalArgumentException | StoreException | IOException refused) {
             throw new MandateConfigurationException(refused, "Check the properties mandate.store.*.");
+        }
+    }
+
+    /** Opens the store that the elections are moved from. */
+    static LeaseStore openFormer(
+            StoreProperties properties,
+            ObjectProvider<DataSource> dataSources,
+            Environment environment,
+            ConfigurableListableBeanFactory beans) {
+        if (properties.embedded().dataDir() != null) {
+            throw new IllegalArgumentException(
+                    "mandate.move.from cannot start a node: give the client URLs of the running nodes as its url");
+        }
+        try {
+            return new StoreConfiguration().open(properties, dataSources, environment, beans);
+        } catch (IOException ofEmbeddedNode) {
+            throw new UncheckedIOException(ofEmbeddedNode);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import io.mandate.election.ElectionHealth;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidates;
 import java.util.Map;
@@ -9,21 +10,28 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Up if the store answers a read now. Leading or not makes no difference. */
+/** Up if the store answers a read now. Leading or being refused makes no difference: a restart would not help. */
 record StoreHealth(String status, Map<String, Object> details) {
     /** Stores have shorter timeouts of their own. */
     private static final long ANSWER_SECONDS_MAX = 5;
 
     static StoreHealth of(LeaseStore store, ApplicationCandidates candidates) {
         SortedMap<String, String> states = new TreeMap<>();
+        SortedMap<String, String> refusals = new TreeMap<>();
         candidates
                 .all()
-                .forEach(candidate -> candidate
-                        .election()
-                        .ifPresent(election -> states.put(
-                                election.name(), election.health().state().name())));
+                .forEach(candidate -> candidate.election().ifPresent(election -> {
+                    ElectionHealth health = election.health();
+                    states.put(election.name(), health.state().name());
+                    if (!health.refusal().isEmpty()) {
+                        refusals.put(election.name(), health.refusal());
+                    }
+                }));
         Map<String, Object> details =
                 new TreeMap<>(Map.of("store", store.guarantees().store(), "elections", states));
+        if (!refusals.isEmpty()) {
+            details.put("refusals", refusals);
+        }
         // Among the keys of an election, which a user with few permissions may read too.
         String key = (states.isEmpty() ? "mandate" : states.firstKey()) + "/health";
         await(store.read(key), details);

@@ -1,0 +1,133 @@
+package io.mandate.cli.election;
+
+import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.connect.ClientLoop;
+import io.mandate.cli.connect.EndpointOptions;
+import io.mandate.cli.connect.StoreAddress;
+import io.mandate.cli.exit.ExitCode;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.cli.output.Fields;
+import io.mandate.cli.output.Output;
+import io.mandate.election.Election;
+import io.mandate.election.ElectionMove;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.store.etcd.EtcdOptions;
+import io.mandate.store.etcd.EtcdStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code mandate move}. */
+@Command(
+        name = "move",
+        description = {
+            "Hand an election, with its jobs and guarded resources, to the store of --store, while its candidates run.",
+            "Without --from it stays in that store and gets larger tokens, as it needs after a restore."
+        },
+        footer = {
+            "",
+            "Exit codes: 0 done, now or before; 2 wrong usage; 3 a store could not be reached, or a leader did not "
+                    + "hand over in time.",
+            "",
+            "For instance:  mandate move billing --name to-etcd --store etcd://a:2379 --from jdbc:postgresql://db/app"
+        },
+        mixinStandardHelpOptions = true)
+public final class MoveCommand implements Callable<Integer> {
+    @Mixin
+    private Output output;
+
+    @Mixin
+    private ElectionStoreOptions store;
+
+    @Parameters(paramLabel = "ELECTION", description = "The name of the election, lock or workload after the move.")
+    private String election;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            required = true,
+            description = "The name of this move. A move of one name is made only once.")
+    private String name;
+
+    @Option(
+            names = "--from",
+            paramLabel = "ADDRESS",
+            description = "The store that has the election now, with its own login.")
+    private @Nullable String from;
+
+    @Option(
+            names = "--from-group",
+            paramLabel = "N",
+            description = "The Raft group in that store (default: derived from the election's name).")
+    private @Nullable Integer fromGroup;
+
+    @Option(names = "--former-name", paramLabel = "ELECTION", description = "The election's name now, if it changes.")
+    private @Nullable String formerName;
+
+    @Option(names = "--spread", description = "The jobs are spread after the move.")
+    private boolean spread;
+
+    @Option(
+            names = "--above-token",
+            paramLabel = "TOKEN",
+            description = "Make all tokens larger than this one, if guards still refuse them after a move.")
+    private long aboveToken;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            defaultValue = "5m",
+            description = "How long to wait for runs that are under way (${DEFAULT-VALUE}).")
+    private Duration wait;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        String former = Objects.requireNonNullElse(formerName, election);
+        try (OpenStore target = store.open(election)) {
+            ElectionMove move = Election.on(target.store())
+                    .name(election)
+                    .move(name)
+                    .formerName(former)
+                    .spread(spread)
+                    .aboveToken(aboveToken)
+                    .timeout(wait);
+            boolean made = !move.wasMade() && make(move, former);
+            output.print(
+                    new Fields().with("election", election).with("move", name).with("made", made),
+                    made ? "moved " + election : "move " + name + " of " + election + " was made before");
+            return ExitCode.OK;
+        } catch (IllegalArgumentException refused) {
+            throw new SettingException(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private boolean make(ElectionMove move, String former) throws InterruptedException {
+        if (from == null) {
+            return move.run();
+        }
+        try (LeaseStore source = open(from, former)) {
+            return move.from(source).run();
+        }
+    }
+
+    /** The login of the target is not used, because it would go to another server. */
+    private LeaseStore open(String address, String former) {
+        if (!address.matches("(?is)(etcd|http)s?://.*|[^:/]+:\\d+(,.*)?")) {
+            if (fromGroup != null) {
+                throw new SettingException("--from-group: only a store of Mandate has groups; leave it away");
+            }
+            return StoreAddress.open(address, store.timeout());
+        }
+        EtcdOptions options = EndpointOptions.parse("--from", List.of(address)).withRequestTimeout(store.timeout());
+        return fromGroup == null
+                ? EtcdStore.connectFor(former, options, ClientLoop::serve)
+                : EtcdStore.connect(options.withGroup(fromGroup), ClientLoop::serve);
+    }
+}

@@ -1,0 +1,147 @@
+package io.mandate.election;
+
+import static io.mandate.election.VirtualFleet.SECONDLY;
+import static io.mandate.election.VirtualFleet.START;
+import static io.mandate.election.VirtualFleet.seconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.StaleTokenException;
+import io.mandate.testkit.SimulatedStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a candidate does whose terms a guard refuses, in virtual time. */
+class RefusedLeaderTest {
+    private static final long FAR = 1L << 40;
+
+    private final VirtualFleet fleet = new VirtualFleet();
+    private final FencedLedger ledger = new FencedLedger();
+    private final List<Term> terms = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        fleet.close();
+    }
+
+    private CompletableFuture<?> writeOnce(Election election) {
+        return election.runWhileLeadingAsync(term -> {
+            terms.add(term);
+            ledger.write(term, START);
+        });
+    }
+
+    @Test
+    void aLeaderOfAnotherStoreIsRefusedHoweverFarItCounts() {
+        fleet.join("old").schedule(SECONDLY).start(ledger::write);
+        fleet.runUntil(3);
+        Election stray = fleet.join(fleet.on(new SimulatedStore(fleet.time, 2), "new"));
+        writeOnce(stray);
+        fleet.runUntil(300);
+
+        assertThat(terms.get(terms.size() - 1).token()).isGreaterThan(ledger.fence.token());
+        assertThat(ledger.writers()).containsExactly("old");
+        assertThat(ledger.slots()).containsAll(seconds(1, 299));
+        assertThat(stray.health().refusal()).contains("invoices", "mandate move");
+    }
+
+    @Test
+    void aLeaderThatIsRefusedAgainAndAgainBacksOffAndSaysWhy() throws Exception {
+        ledger.fence = new Fence("shop", FAR);
+        Election election = fleet.join("a");
+        try (LoggedLines log = LoggedLines.of(Class.forName("io.mandate.election.internal.candidate.Refusals"))) {
+            writeOnce(election);
+            fleet.runUntil(60);
+
+            String token = Long.toString(terms.get(terms.size() - 1).token());
+            assertThat(terms).hasSizeBetween(8, 20);
+            assertThat(election.health().refusal()).contains("invoices", Long.toString(FAR), token, "mandate move");
+            assertThat(log.of("write-refused"))
+                    .last()
+                    .asString()
+                    .contains("resource=invoices", "token=" + token, "resource-token=" + FAR, "mandate move");
+        }
+    }
+
+    @Test
+    void oneRefusalCostsNoPauseAndIsNoMatterOfHealth() {
+        Election election = fleet.join("a");
+        CompletableFuture<?> done = election.runWhileLeadingAsync(term -> {
+            terms.add(term);
+            if (terms.size() == 1) {
+                throw StaleTokenException.of("invoices", term, term.token() + 1);
+            }
+        });
+        fleet.time.runUntil(100_000_000);
+
+        assertThat(done).isCompleted();
+        assertThat(election.health().refusal()).isEmpty();
+    }
+
+    @Test
+    void aCandidateThatBacksOffLeavesAtOnce() {
+        ledger.fence = new Fence("shop", FAR);
+        Election election = fleet.join("a");
+        writeOnce(election);
+        fleet.runUntil(60);
+
+        CompletableFuture<Void> left = election.resign();
+        fleet.time.runUntil(fleet.time.nanos() + 100_000_000);
+
+        assertThat(left).isCompleted();
+    }
+
+    @Test
+    void aCandidateSkipsATokenThatAResourceWithoutAWriterHasShown() {
+        for (long token = 4; token < 12; token++) {
+            Fence without = new Fence("shop" + token, token);
+            SimulatedStore fresh = new SimulatedStore(fleet.time, token);
+            CompletableFuture<Long> accepted = fleet.join(fleet.on(fresh, "a").name(without.election()))
+                    .whileLeadingAsync(term -> without.admit("row", term).token());
+
+            assertThat(fleet.soon(accepted)).isGreaterThan(token);
+        }
+    }
+
+    @Test
+    void aJobSaysWhyItIsRefusedAndCatchesUpAfterTheMove() {
+        ledger.fence = new Fence("shop", FAR);
+        Election election = fleet.join("a");
+        LeaderSchedule job = election.schedule(SECONDLY)
+                .name("bill")
+                .missedRuns(MissedRuns.CATCH_UP)
+                .start(ledger::write);
+        fleet.runUntil(100);
+
+        JobStatus status = fleet.soon(election.jobs().status("bill"));
+        assertThat(status.lastRun().orElseThrow().failure()).contains("invoices", Long.toString(FAR), "mandate move");
+        assertThat(status.runs()).isBetween(4L, 20L);
+        assertThat(job.health().runFailure()).contains("invoices");
+
+        fleet.soon(fleet.on(fleet.store, "operator").move("repair").runAsync());
+        fleet.runUntil(120);
+
+        assertThat(ledger.slots()).startsWith(seconds(1, 119).toArray(Long[]::new));
+        assertThat(election.health().refusal()).isEmpty();
+    }
+
+    @Test
+    void aJobWhoseResourceIsAnotherElectionsSaysSoAndLosesNoSlot() {
+        ledger.fence = new Fence("store", 7);
+        Election election = fleet.join("a");
+        election.schedule(SECONDLY).name("bill").missedRuns(MissedRuns.CATCH_UP).start(ledger::write);
+        fleet.runUntil(100);
+        assertThat(election.health().refusal()).contains("invoices has token 7", "mandate move");
+
+        fleet.soon(fleet.on(fleet.store, "operator")
+                .move("rename")
+                .formerName("store")
+                .runAsync());
+        fleet.runUntil(120);
+
+        assertThat(ledger.slots()).startsWith(seconds(1, 119).toArray(Long[]::new));
+    }
+}
