@@ -5,7 +5,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -58,10 +57,9 @@ record ProcessTable(Path proc) {
             List<String> status = status(pid);
             return !status.get(START_TICKS).equals(startTicks)
                     || (status.get(STATE).equals("Z") && status.get(THREADS).equals("1"));
-        } catch (NoSuchFileException gone) {
-            return true;
-        } catch (IOException unknown) {
-            return false;
+        } catch (IOException unreadable) {
+            // A mount over the directory of a living process hides its status.
+            return Files.notExists(proc.resolve(Long.toString(pid)));
         }
     }
 

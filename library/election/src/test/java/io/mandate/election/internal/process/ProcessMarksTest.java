@@ -53,6 +53,7 @@ class ProcessMarksTest {
     private String startAndKill(long pid) throws IOException {
         String mark = start(pid).own();
         Files.delete(proc.resolve(pid + "/stat"));
+        Files.delete(proc.resolve(Long.toString(pid)));
         return mark;
     }
 
@@ -71,12 +72,13 @@ class ProcessMarksTest {
 
     @Test
     void aProcessLivesIfItIsStoppedOrHasAThreadLeftOrCannotBeRead() throws IOException {
-        for (int pid = 1; pid <= 4; pid++) {
+        for (int pid = 1; pid <= 5; pid++) {
             assertThat(start(pid).own()).hasSize(16);
         }
         write("2/stat", status(2, "T", 20, 500));
         write("3/stat", status(3, "Z", 2, 500));
         write("4/stat", "");
+        Files.delete(proc.resolve("5/stat"));
 
         assertThat(start(9).ended()).isEmpty();
     }
