@@ -2,6 +2,7 @@ package io.mandate.cli;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
@@ -216,6 +217,51 @@ class CommandProcessesTest {
         assertThat(exists("k1.asked")).isTrue();
         assertThat(exists("k2.asked")).isTrue();
         assertThat(exists("k3.asked")).isTrue();
+    }
+
+    /** As with {@code su -}, only the parent shows where the worker belongs, and the parent ends at SIGTERM. */
+    @Test
+    @Tag("servers")
+    void aKilledSupervisorTakesAWorkerWithItThatHasLeftTheSessionAndTheEnvironment() throws Exception {
+        Process supervisor = supervisor(
+                "estranged",
+                "sh -c 'trap \"sleep 0.3; exit\" TERM; setsid env -i sh stubborn.sh e1 & wait' & wait",
+                "--ttl",
+                TTL,
+                "--grace",
+                "1s");
+        long worker = pid("e1");
+
+        supervisor.destroyForcibly();
+
+        eventually("the election is released", () -> !isHeld("estranged"));
+        assertThat(isRunning(worker)).isFalse();
+    }
+
+    @Test
+    @Tag("slow")
+    void aProcessThatCannotBeKilledKeepsTheElectionFromBeingReleased() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can start a process as another user");
+        List<String> mayNotKill = new ArrayList<>(List.of("setpriv", "--bounding-set=-kill", "--inh-caps=-kill"));
+        mayNotKill.addAll(ownJvm(withScript(
+                words("immortal", "--ttl", TTL, "--grace", "1ms"),
+                "setpriv --reuid=65534 sleep 1000 & echo $! > i1.tmp; mv i1.tmp i1.pid; wait")));
+        Process supervisor = start(mayNotKill, Map.of());
+        long worker = pid("i1");
+        try (Election next = Election.on(store).name("immortal").join()) {
+            CompletableFuture<Boolean> ranThen = next.lead().thenApply(leadership -> {
+                boolean runs = isRunning(worker);
+                leadership.release();
+                return runs;
+            });
+            supervisor.destroy();
+            Path log = directory.resolve("supervisor.log");
+            eventually(
+                    "it is reported",
+                    () -> ranThen.isDone() || Files.readString(log).contains("cannot-be-killed"));
+            ProcessHandle.of(worker).ifPresent(ProcessHandle::destroyForcibly);
+            assertThat(ranThen.get(60, TimeUnit.SECONDS)).isFalse();
+        }
     }
 
     @Test

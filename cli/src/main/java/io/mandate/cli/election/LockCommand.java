@@ -71,7 +71,7 @@ public final class LockCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         SupervisedCommand supervised = command == null ? null : candidate.supervise(command, grace);
         try (OpenStore open = candidate.store.open(name);
-                DistributedLock lock = candidate.join(open, name, ElectionBuilder::lock)) {
+                DistributedLock lock = candidate.join(open, name, this::lock)) {
             Optional<LockHandle> acquired;
             try {
                 acquired = acquire(lock);
@@ -87,6 +87,10 @@ public final class LockCommand implements Callable<Integer> {
                 return supervised == null ? hold(held.term()) : run(held, open, supervised);
             }
         }
+    }
+
+    private DistributedLock lock(ElectionBuilder builder) {
+        return (command == null ? builder : builder.drainTimeout(SupervisedCommand.DRAIN_TIMEOUT)).lock();
     }
 
     private Optional<LockHandle> acquire(DistributedLock lock) throws InterruptedException {

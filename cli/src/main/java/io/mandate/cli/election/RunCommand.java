@@ -105,7 +105,8 @@ public final class RunCommand implements Callable<Integer> {
                 Election election = candidate.join(
                         open,
                         name,
-                        builder -> builder.drainTimeout(grace.plusSeconds(5)).join())) {
+                        builder -> builder.drainTimeout(SupervisedCommand.DRAIN_TIMEOUT)
+                                .join())) {
             while (true) {
                 Optional<Leadership> led = Leading.lead(election);
                 if (led.isEmpty()) {

@@ -5,7 +5,7 @@ import io.mandate.cli.environment.DroppedVariables;
 import io.mandate.cli.exit.SettingException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +31,7 @@ final class CommandProcesses implements AutoCloseable {
     static final String RUN = "MANDATE_RUN";
 
     private static final long POLL_MILLIS = 10;
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long KILL_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A process that is still there so long after SIGKILL cannot be killed. */
     private static final long KILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -41,6 +41,7 @@ final class CommandProcesses implements AutoCloseable {
     private final Process process;
     private final ProcessTree tree;
     private final Optional<Watchdog> watchdog;
+    private Map<Long, Long> told = Map.of();
     private boolean ended;
 
     private CommandProcesses(Process process, ProcessTree tree, Optional<Watchdog> watchdog) {
@@ -64,7 +65,7 @@ final class CommandProcesses implements AutoCloseable {
         String run = UUID.randomUUID().toString();
         boolean inSession = tools.setsid().isPresent() && !hasTerminal();
         boolean isTied = tools.setpriv().isPresent();
-        Optional<Watchdog> watchdog = Watchdog.start(tools, run, orphansPatience, inSession, isTied, releaser);
+        Optional<Watchdog> watchdog = Watchdog.start(tools, run, orphansPatience, isTied, releaser);
         String signal = watchdog.isPresent() ? "TERM" : "KILL";
         ProcessBuilder builder = new ProcessBuilder(tools.start(command, signal, inSession)).inheritIO();
         DroppedVariables.restore(builder.environment());
@@ -75,7 +76,7 @@ final class CommandProcesses implements AutoCloseable {
         try {
             Process process = builder.start();
             watchdog.ifPresent(started -> started.started(process));
-            return new CommandProcesses(process, new ProcessTree(process, run, inSession), watchdog);
+            return new CommandProcesses(process, ProcessTree.of(process, run), watchdog);
         } catch (IOException missing) {
             watchdog.ifPresent(Watchdog::ended);
             watchdog.ifPresent(Watchdog::close);
@@ -83,10 +84,12 @@ final class CommandProcesses implements AutoCloseable {
         }
     }
 
+    /** True in doubt. */
     private static boolean hasTerminal() {
-        return ProcessStatus.of(ProcessHandle.current().pid())
+        return LinuxProcesses.ofHost()
+                .status(ProcessHandle.current().pid())
                 .map(ProcessStatus::hasTerminal)
-                .orElse(false);
+                .orElse(true);
     }
 
     /** The command's own process, which may end before the processes that it started. */
@@ -95,23 +98,33 @@ final class CommandProcesses implements AutoCloseable {
     }
 
     /**
+     * Looks for new processes, tells the watchdog, and returns those that may still run. A process can be recognised by
+     * its parent alone, so it must be found before the parent ends.
+     */
+    Set<Long> follow() {
+        Set<Long> running = tree.running();
+        Map<Long, Long> followed = tree.followed();
+        if (!followed.equals(told)) {
+            told = followed;
+            watchdog.ifPresent(shell -> shell.follow(followed));
+        }
+        return running;
+    }
+
+    /**
      * Returns when all processes have ended: sends SIGTERM, and SIGKILL when the time is over.
      *
      * @param leftNanos the remaining time; it may change and is read repeatedly
      */
     void end(LongSupplier leftNanos) throws InterruptedException {
-        Set<ProcessHandle> asked = new HashSet<>();
-        List<ProcessHandle> running = tree.running();
+        Set<Long> running = follow();
         if (!running.isEmpty()) {
             watchdog.ifPresent(shell -> shell.stopping(Duration.ofNanos(Math.max(0, leftNanos.getAsLong()))));
         }
+        // The processes that they start in the meantime may clean up for them, so those are asked afterwards.
         while (!running.isEmpty() && leftNanos.getAsLong() > 0) {
-            // The processes may have started others in the meantime.
-            running.stream().filter(asked::add).forEach(ProcessHandle::destroy);
-            await(running, leftNanos);
-            running = leftNanos.getAsLong() > 0
-                    ? tree.running()
-                    : running.stream().filter(tree::isRunning).toList();
+            running.forEach(id -> tree.signal(id, false));
+            running = await(running, leftNanos);
         }
         kill(running);
         process.waitFor();
@@ -119,39 +132,41 @@ final class CommandProcesses implements AutoCloseable {
         watchdog.ifPresent(Watchdog::ended);
     }
 
-    private void kill(List<ProcessHandle> known) throws InterruptedException {
+    private void kill(Set<Long> known) throws InterruptedException {
+        if (!known.isEmpty()) {
+            LOG.warn("killing-command pid={} processes={}", process.pid(), known);
+        }
         long startNanos = System.nanoTime();
         boolean reported = false;
-        for (List<ProcessHandle> running = known; !running.isEmpty(); running = tree.running()) {
-            if (running == known) {
-                LOG.warn("killing-command pid={} processes={}", process.pid(), pids(running));
-            } else if (!reported && System.nanoTime() - startNanos > KILL_NANOS_MAX) {
+        Set<Long> running = known;
+        while (!running.isEmpty()) {
+            if (!reported && System.nanoTime() - startNanos > KILL_NANOS_MAX) {
                 reported = true;
                 LOG.error(
                         "command-cannot-be-killed processes={} means=\"the election is not released before they end\"",
-                        pids(running));
+                        running);
             }
-            running.forEach(ProcessHandle::destroyForcibly);
-            long lookNanos = System.nanoTime() + LOOK_NANOS;
-            await(running, () -> lookNanos - System.nanoTime());
+            running.forEach(id -> tree.signal(id, true));
+            long againNanos = System.nanoTime() + KILL_AGAIN_NANOS;
+            running = await(running, () -> againNanos - System.nanoTime());
         }
     }
 
-    private static List<Long> pids(List<ProcessHandle> processes) {
-        return processes.stream().map(ProcessHandle::pid).toList();
-    }
-
-    private void await(List<ProcessHandle> processes, LongSupplier leftNanos) throws InterruptedException {
-        while (processes.stream().anyMatch(tree::isRunning) && leftNanos.getAsLong() > 0) {
+    /** Waits until these processes have ended or the time is over, and returns all that run then. */
+    private Set<Long> await(Set<Long> processes, LongSupplier leftNanos) throws InterruptedException {
+        Set<Long> running = follow();
+        while (!Collections.disjoint(running, processes) && leftNanos.getAsLong() > 0) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            running = follow();
         }
+        return running;
     }
 
     /** Kills the processes that are still running. */
     @Override
     public void close() {
         if (!ended) {
-            tree.running().forEach(ProcessHandle::destroyForcibly);
+            follow().forEach(id -> tree.signal(id, true));
         }
         watchdog.ifPresent(Watchdog::close);
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Programs of a Linux system that make a command end with its supervisor. All are optional.
  *
- * @param shell runs the {@link Watchdog}
+ * @param shell runs the {@link Watchdog}, which needs {@code /proc}
  * @param setsid starts a command in a new session
  * @param setpriv makes the kernel signal a process when its parent's thread has ended
  */
@@ -20,14 +20,15 @@ record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> se
     private static final long ANSWER_SECONDS_MAX = 5;
 
     static boolean isLinux() {
-        return System.getProperty("os.name").equals("Linux") && Files.isDirectory(Path.of("/proc/self"));
+        return System.getProperty("os.name").equals("Linux");
     }
 
     /** Finds the programs on a search path; none on other systems. */
     static LinuxTools on(String searchPath) {
         return isLinux()
                 ? new LinuxTools(
-                        find("sh", searchPath),
+                        find("sh", searchPath)
+                                .filter(shell -> LinuxProcesses.ofHost().isOwn()),
                         find("setsid", searchPath),
                         find("setpriv", searchPath).filter(LinuxTools::signalsAtParentsEnd))
                 : NONE;

@@ -1,9 +1,5 @@
 package io.mandate.cli.supervise;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -16,32 +12,27 @@ import java.util.Optional;
  * @param startTicks when it started, counted from the start of the machine
  */
 record ProcessStatus(boolean ended, long parent, long session, boolean hasTerminal, long startTicks) {
-    private static final Path ALL = Path.of("/proc");
-
     /** Fields are numbered from one; the first two, id and name, are cut off. */
     private static final int FIRST_FIELD = 3;
 
-    /** Empty if there is no such process, or no {@code /proc}. */
-    static Optional<ProcessStatus> of(long pid) {
-        return read(ALL.resolve(Long.toString(pid)));
-    }
+    private static final int START_FIELD = 22;
 
-    private static Optional<ProcessStatus> read(Path process) {
-        String text;
-        try {
-            text = new String(Files.readAllBytes(process.resolve("stat")), StandardCharsets.ISO_8859_1);
-        } catch (IOException ended) {
+    /** Empty if the text is no status. */
+    static Optional<ProcessStatus> parse(String text) {
+        // The name, before the last bracket, may contain spaces and brackets.
+        String[] fields = text.substring(text.lastIndexOf(')') + 1).strip().split(" ", -1);
+        if (fields.length <= START_FIELD - FIRST_FIELD) {
             return Optional.empty();
         }
-        // The name, before the last bracket, may contain spaces and brackets.
-        String[] fields = text.substring(text.lastIndexOf(')') + 2).split(" ");
         String state = field(fields, 3);
+        // The first thread of a process is a zombie also while its other threads run.
+        boolean hasOtherThreads = Long.parseLong(field(fields, 20)) > 1;
         return Optional.of(new ProcessStatus(
-                state.equals("Z") || state.equals("X"),
+                (state.equals("Z") || state.equals("X")) && !hasOtherThreads,
                 Long.parseLong(field(fields, 4)),
                 Long.parseLong(field(fields, 6)),
                 !field(fields, 7).equals("0"),
-                Long.parseLong(field(fields, 22))));
+                Long.parseLong(field(fields, START_FIELD))));
     }
 
     private static String field(String[] fields, int number) {

@@ -25,6 +25,12 @@ public final class SupervisedCommand {
     /** For the help of the commands that run one. */
     public static final String DESCRIPTION = "The command and its arguments, after --.";
 
+    /**
+     * For the election of a command: the longest that the library allows. An overdue drain releases the election, which
+     * must wait for a process that cannot be killed.
+     */
+    public static final Duration DRAIN_TIMEOUT = Duration.ofDays(1);
+
     /** Why the command ended. */
     public enum End {
         /** It exited by itself. */
@@ -39,6 +45,14 @@ public final class SupervisedCommand {
 
     /** How the command ended, with its own exit code, which is above 128 if a signal ended it. */
     public record Result(End end, int exitCode) {}
+
+    /**
+     * The pause between two looks for the command's processes is a tenth of its age, within these bounds: most commands
+     * start their processes at once, and a look lists all processes of the host.
+     */
+    private static final long LOOK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long LOOK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(SupervisedCommand.class);
 
@@ -74,7 +88,7 @@ public final class SupervisedCommand {
         Duration killedPatience =
                 Duration.ofNanos(earlyTakeOver.isZero() ? leftNanos : Math.min(leftNanos, earlyTakeOver.toNanos() / 3));
         try (CommandProcesses processes = CommandProcesses.start(command, environment, killedPatience, releaser)) {
-            End end = await(processes.command(), term, stopNanos);
+            End end = await(processes, term, stopNanos);
             if (end == End.TERM_OVER) {
                 LOG.warn(
                         "stopping-command pid={} token={} remaining-millis={}",
@@ -114,14 +128,17 @@ public final class SupervisedCommand {
     }
 
     /** Returns when the command has ended or must be stopped. */
-    private static End await(Process command, Term term, long stopNanos) throws InterruptedException {
+    private static End await(CommandProcesses processes, Term term, long stopNanos) throws InterruptedException {
         BlockingQueue<End> signals = new LinkedBlockingQueue<>();
-        whenExited(command, () -> signals.add(End.EXITED));
+        whenExited(processes.command(), () -> signals.add(End.EXITED));
         term.resignRequested().thenRun(() -> signals.add(End.ASKED));
         term.ended().thenRun(() -> signals.add(End.TERM_OVER));
+        long startNanos = System.nanoTime();
         while (true) {
+            processes.follow();
+            long lookNanos = Math.min(LOOK_NANOS_MAX, Math.max(LOOK_NANOS_MIN, (System.nanoTime() - startNanos) / 10));
             long untilStopNanos = term.remaining().toNanos() - stopNanos;
-            End signal = signals.poll(Math.max(0, untilStopNanos), TimeUnit.NANOSECONDS);
+            End signal = signals.poll(Math.min(lookNanos, untilStopNanos), TimeUnit.NANOSECONDS);
             if (signal != null) {
                 return signal;
             }

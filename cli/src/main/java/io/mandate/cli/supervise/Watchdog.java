@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -40,16 +41,10 @@ final class Watchdog implements AutoCloseable {
      *
      * @param run a text that only the environment of the command's processes contains
      * @param patience how long they may take to end after the death of this process
-     * @param isSession whether the command will start a session
      * @param isTied whether the kernel asks the command to end
      */
     static Optional<Watchdog> start(
-            LinuxTools tools,
-            String run,
-            Duration patience,
-            boolean isSession,
-            boolean isTied,
-            Optional<Releaser> releaser) {
+            LinuxTools tools, String run, Duration patience, boolean isTied, Optional<Releaser> releaser) {
         if (tools.shell().isEmpty()) {
             return Optional.empty();
         }
@@ -61,8 +56,8 @@ final class Watchdog implements AutoCloseable {
                         List.of(
                                 run,
                                 Long.toString(hundredths(patience)),
-                                isSession ? "session" : "group",
-                                isTied ? "tied" : "free"))
+                                isTied ? "tied" : "free",
+                                LinuxProcesses.ofHost().showsAll() ? "shown" : "hidden"))
                 .redirectError(ProcessBuilder.Redirect.INHERIT));
         releaser.ifPresent(wanted -> {
             // systemd sends SIGTERM to what is left of a service whose main process has died.
@@ -96,7 +91,7 @@ final class Watchdog implements AutoCloseable {
             }
             return new String(script.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .filter(line -> !line.isBlank() && !line.strip().startsWith("#"))
                     .collect(Collectors.joining("\n"));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
@@ -109,6 +104,13 @@ final class Watchdog implements AutoCloseable {
 
     void started(Process command) {
         order("command " + command.pid());
+    }
+
+    /** Reports what {@link ProcessTree#followed} returns now. */
+    void follow(Map<Long, Long> startTicks) {
+        order(startTicks.entrySet().stream()
+                .map(process -> " " + process.getKey() + ":" + process.getValue())
+                .collect(Collectors.joining("", "follow", "")));
     }
 
     /** Reports that the command was asked to end, and will be killed after this time. */
