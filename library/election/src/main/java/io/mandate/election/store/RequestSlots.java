@@ -24,6 +24,7 @@ public final class RequestSlots {
     private static final int TIMEOUT_PARTS = 4;
 
     private final String store;
+    private final RequestTimeout timeout;
     private final LongSupplier nanoTime;
     private final Lane leases;
     private final Lane others;
@@ -36,17 +37,23 @@ public final class RequestSlots {
      * @param timeout of a request
      */
     public RequestSlots(String store, int count, Duration timeout) {
+        this(store, count, RequestTimeout.fixed(timeout));
+    }
+
+    /** With a timeout that may follow the TTL. */
+    public RequestSlots(String store, int count, RequestTimeout timeout) {
         this(store, count, timeout, System::nanoTime);
     }
 
-    RequestSlots(String store, int count, Duration timeout, LongSupplier nanoTime) {
+    RequestSlots(String store, int count, RequestTimeout timeout, LongSupplier nanoTime) {
         if (count < 1) {
             throw new IllegalArgumentException(count + " slots for requests to " + store + ": choose 1 or more");
         }
         this.store = store;
+        this.timeout = timeout;
         this.nanoTime = nanoTime;
-        this.leases = new Lane(count, Integer.MAX_VALUE, timeout);
-        this.others = new Lane(count, WAITING_MAX, timeout.minus(timeout.dividedBy(TIMEOUT_PARTS)));
+        this.leases = new Lane(count, Integer.MAX_VALUE, TIMEOUT_PARTS);
+        this.others = new Lane(count, WAITING_MAX, TIMEOUT_PARTS - 1);
     }
 
     /**
@@ -82,15 +89,17 @@ public final class RequestSlots {
 
     private final class Lane {
         private final int waitingMax;
-        private final long waitNanosMax;
+        /** How many parts of the timeout a request may wait. */
+        private final int waitParts;
+
         private final Set<Request> waiting = new LinkedHashSet<>();
         private int free;
 
         /** One thread sends at a time, in a loop: an answer that completes at once must not deepen the stack. */
         private boolean sending;
 
-        Lane(int count, int waitingMax, Duration waitMax) {
-            this.waitNanosMax = waitMax.toNanos();
+        Lane(int count, int waitingMax, int waitParts) {
+            this.waitParts = waitParts;
             this.free = count;
             this.waitingMax = waitingMax;
         }
@@ -137,7 +146,7 @@ public final class RequestSlots {
 
         private void begin(Request request) {
             long waitedNanos = nanoTime.getAsLong() - request.askedNanos;
-            if (waitedNanos > waitNanosMax) {
+            if (waitedNanos > timeout.present().toNanos() / TIMEOUT_PARTS * waitParts) {
                 request.answer.completeExceptionally(new StoreException("a request to " + store
                         + " was not sent, because it has waited " + TimeUnit.NANOSECONDS.toMillis(waitedNanos)
                         + " ms for earlier ones: see whether the store is overloaded, or allow it more time"));

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /** Opens stores by their address, with the {@link StoreProvider} of an adapter on the class path or module path. */
 public final class Stores {
-    /** Of one request to a store that is opened without a timeout: 1 s. */
+    /** Of one request to a store that is opened without a timeout: 1 s, or a third of the TTL if that is longer. */
     public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(1);
 
     private Stores() {}
@@ -23,13 +23,15 @@ public final class Stores {
      * @throws IllegalArgumentException if no provider knows such addresses, or if the address is wrong
      */
     public static LeaseStore open(String address) {
-        return open(address, TIMEOUT_DEFAULT, Thread.currentThread().getContextClassLoader());
+        LeaseStore store = open(address, TIMEOUT_DEFAULT, Thread.currentThread().getContextClassLoader());
+        RequestTimeout.followTtl(store);
+        return store;
     }
 
     /**
      * As {@link #open(String)}.
      *
-     * @param timeout of one request
+     * @param timeout of one request, whatever the TTL is
      * @param adapters finds the providers
      */
     public static LeaseStore open(String address, Duration timeout, ClassLoader adapters) {

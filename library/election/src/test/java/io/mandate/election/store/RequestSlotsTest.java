@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class RequestSlotsTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final RequestSlots slots = new RequestSlots("the store", 1, Duration.ofSeconds(4), nanos::get);
+    private final RequestSlots slots =
+            new RequestSlots("the store", 1, RequestTimeout.fixed(Duration.ofSeconds(4)), nanos::get);
     private final List<String> sent = new ArrayList<>();
 
     private CompletableFuture<String> send(String name) {

@@ -13,9 +13,11 @@ import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestLimits;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -46,7 +48,7 @@ import java.util.random.RandomGenerator;
  * <p>The first request tests whether the store keeps the conditions of writes; if not, all requests fail and say so.
  * Thread-safe. There is one thread, from the first request until the store is closed.
  */
-public final class EmulatedLeases implements LeaseStore {
+public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     /** How much the clocks of two machines may differ in speed, as a fraction. */
     private static final double DRIFT_BOUND_DEFAULT = 0.01;
 
@@ -58,6 +60,7 @@ public final class EmulatedLeases implements LeaseStore {
 
     private final Parts parts;
     private final CasStore store;
+    private final RequestTimeout timeout;
     private final Scheduler loop;
     private final StoreGuarantees guarantees;
     private final PendingAnswers pending;
@@ -96,6 +99,9 @@ public final class EmulatedLeases implements LeaseStore {
                     + DRIFT_BOUND_MAX + ": clocks that differ by more are broken");
         }
         this.store = new CheckedCasStore(parts.store());
+        this.timeout = parts.store() instanceof RequestTimeout.Owner owner
+                ? owner.requestTimeout()
+                : RequestTimeout.fixed(Duration.ZERO);
         this.loop = parts.loop();
         CasGuarantees promised = this.store.guarantees();
         this.guarantees = new StoreGuarantees(
@@ -117,6 +123,12 @@ public final class EmulatedLeases implements LeaseStore {
     @Override
     public StoreGuarantees guarantees() {
         return guarantees;
+    }
+
+    /** The timeout of the adapter; zero if that is no {@link RequestTimeout.Owner}. */
+    @Override
+    public RequestTimeout requestTimeout() {
+        return timeout;
     }
 
     /**
@@ -193,6 +205,7 @@ public final class EmulatedLeases implements LeaseStore {
     @Override
     public CompletionStage<LeaseGrant> grant(long ttlMillis) {
         RequestLimits.requireTtl(ttlMillis, guarantees);
+        timeout.granting(ttlMillis);
         return askForLease(() -> leases.grant(ttlMillis));
     }
 
@@ -209,6 +222,7 @@ public final class EmulatedLeases implements LeaseStore {
     /** The first renewal after a failover finds the new epoch. It does not wait for the deletions that it repeats. */
     private CompletionStage<Optional<Long>> renew(long leaseId, Holder holder) {
         return leases.renew(leaseId, holder).thenApply(ttl -> {
+            ttl.ifPresent(timeout::renewed);
             for (Deletions.Deletion deletion : deletions.of(leaseId)) {
                 if (deletion.epoch() < leases.epoch()) {
                     keys.delete(deletion.key(), deletion.creation()).thenRun(() -> deletions.repeated(deletion));

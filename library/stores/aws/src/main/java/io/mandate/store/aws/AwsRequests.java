@@ -2,6 +2,7 @@ package io.mandate.store.aws;
 
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestSlots;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.util.Collections;
@@ -43,9 +44,7 @@ public final class AwsRequests<C> implements AutoCloseable {
 
     private final AwsClient<C> client;
     private final AwsFailures failures;
-    private final Duration startTimeout;
-    private final AwsRequestOverrideConfiguration limits;
-    private final AwsRequestOverrideConfiguration startLimits;
+    private final RequestTimeout timeout;
     private final Set<Asked<?>> unanswered = ConcurrentHashMap.newKeySet();
     private final RequestSlots slots;
     private final ThreadPoolExecutor thread;
@@ -59,12 +58,15 @@ public final class AwsRequests<C> implements AutoCloseable {
      * @param client closed with this
      */
     public AwsRequests(String threadName, AwsClient<C> client, AwsFailures failures) {
+        this(threadName, client, failures, false);
+    }
+
+    /** With the choice whether the timeout {@linkplain RequestTimeout follows the TTL}. */
+    public AwsRequests(String threadName, AwsClient<C> client, AwsFailures failures, boolean timeoutFollowsTtl) {
         this.client = client;
         this.failures = failures;
-        this.startTimeout = Collections.max(List.of(failures.timeout(), START_TIMEOUT));
-        this.slots = new RequestSlots(failures.store(), UNDER_WAY_MAX, failures.timeout());
-        this.limits = sentOnceWithin(failures.timeout());
-        this.startLimits = sentOnceWithin(startTimeout);
+        this.timeout = new RequestTimeout(failures.timeout(), timeoutFollowsTtl);
+        this.slots = new RequestSlots(failures.store(), UNDER_WAY_MAX, timeout);
         this.thread = IdleThread.named(threadName, WAITING_MAX);
     }
 
@@ -79,7 +81,16 @@ public final class AwsRequests<C> implements AutoCloseable {
 
     /** For every request: the SDK does not repeat it, and gives it up when nobody waits for it any more. */
     public AwsRequestOverrideConfiguration limits() {
-        return started ? limits : startLimits;
+        return sentOnceWithin(limit());
+    }
+
+    /** The timeout of the requests after the first. */
+    public RequestTimeout timeout() {
+        return timeout;
+    }
+
+    private Duration limit() {
+        return started ? timeout.present() : Collections.max(List.of(timeout.present(), START_TIMEOUT));
     }
 
     /**
@@ -99,7 +110,7 @@ public final class AwsRequests<C> implements AutoCloseable {
     }
 
     private <A> CompletableFuture<A> ask(boolean forLease, String request, Asked<A> asked) {
-        Duration limit = started ? failures.timeout() : startTimeout;
+        Duration limit = limit();
         unanswered.add(asked);
         if (closed) {
             asked.answer.completeExceptionally(closed());

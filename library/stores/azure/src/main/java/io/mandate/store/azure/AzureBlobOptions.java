@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
  * @param timeout after which a request fails; 100 ms to 60 s
  * @param pollPauseMin the shortest pause between two looks at a record that may change; 0 to 60 s. Half a TTL or less,
  *     or a dead leader is replaced later. Reads cost money
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
 public record AzureBlobOptions(
         String account,
@@ -25,7 +27,8 @@ public record AzureBlobOptions(
         URI endpoint,
         AzureCredential credential,
         Duration timeout,
-        Duration pollPauseMin) {
+        Duration pollPauseMin,
+        boolean timeoutFollowsTtl) {
     /** What the names of the blobs begin with. */
     public static final String PREFIX_DEFAULT = "mandate";
 
@@ -74,6 +77,18 @@ public record AzureBlobOptions(
         requireBetween("pause between polls", Duration.ZERO, pollPauseMin);
     }
 
+    /** With a fixed timeout. */
+    public AzureBlobOptions(
+            String account,
+            String container,
+            String prefix,
+            URI endpoint,
+            AzureCredential credential,
+            Duration timeout,
+            Duration pollPauseMin) {
+        this(account, container, prefix, endpoint, credential, timeout, pollPauseMin, false);
+    }
+
     private static void requireAccount(String name) {
         if (!ACCOUNT.matcher(name).matches()) {
             throw new IllegalArgumentException("'" + name + "' is no name of a storage account, which has 3 to 24"
@@ -98,32 +113,37 @@ public record AzureBlobOptions(
                 URI.create("https://" + account + ".blob.core.windows.net"),
                 AzureCredential.managedIdentity(),
                 TIMEOUT_DEFAULT,
-                POLL_PAUSE_MIN_DEFAULT);
+                POLL_PAUSE_MIN_DEFAULT,
+                true);
     }
 
     /** With other blobs. Elections with different prefixes have nothing to do with each other. */
     public AzureBlobOptions withPrefix(String beginning) {
-        return new AzureBlobOptions(account, container, beginning, endpoint, credential, timeout, pollPauseMin);
+        return new AzureBlobOptions(
+                account, container, beginning, endpoint, credential, timeout, pollPauseMin, timeoutFollowsTtl);
     }
 
     /** In another cloud than the public one, or in an emulator. */
     public AzureBlobOptions withEndpoint(URI address) {
-        return new AzureBlobOptions(account, container, prefix, address, credential, timeout, pollPauseMin);
+        return new AzureBlobOptions(
+                account, container, prefix, address, credential, timeout, pollPauseMin, timeoutFollowsTtl);
     }
 
     /** With a key, a signature or a token. */
     public AzureBlobOptions withCredential(AzureCredential proof) {
-        return new AzureBlobOptions(account, container, prefix, endpoint, proof, timeout, pollPauseMin);
+        return new AzureBlobOptions(
+                account, container, prefix, endpoint, proof, timeout, pollPauseMin, timeoutFollowsTtl);
     }
 
-    /** With another time limit for a request. */
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public AzureBlobOptions withTimeout(Duration limit) {
-        return new AzureBlobOptions(account, container, prefix, endpoint, credential, limit, pollPauseMin);
+        return new AzureBlobOptions(account, container, prefix, endpoint, credential, limit, pollPauseMin, false);
     }
 
     /** With another shortest pause between polls. */
     public AzureBlobOptions withPollPauseMin(Duration pause) {
-        return new AzureBlobOptions(account, container, prefix, endpoint, credential, timeout, pause);
+        return new AzureBlobOptions(
+                account, container, prefix, endpoint, credential, timeout, pause, timeoutFollowsTtl);
     }
 
     /** The name of the store in messages. */

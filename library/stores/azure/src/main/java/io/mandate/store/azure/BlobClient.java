@@ -1,6 +1,7 @@
 package io.mandate.store.azure;
 
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.support.HttpRequests;
 import io.mandate.store.support.RenewedCredential;
@@ -33,14 +34,20 @@ final class BlobClient implements AutoCloseable {
     private final AzureBlobOptions options;
     private final Failures failures;
     private final RenewedCredential<String> secrets;
+    private final RequestTimeout timeout;
     private final HttpRequests requests;
 
     /** @param tls whom to trust; null for the settings of the JVM */
     BlobClient(AzureBlobOptions options, @Nullable SSLContext tls) {
         this.options = options;
+        this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
         this.failures = new Failures(options);
         this.secrets = options.credential().secrets(options);
-        this.requests = new HttpRequests(options.store(), "mandate-azure-blob", options.timeout(), tls, this::remedy);
+        this.requests = new HttpRequests(options.store(), "mandate-azure-blob", timeout, tls, this::remedy);
+    }
+
+    RequestTimeout timeout() {
+        return timeout;
     }
 
     private String remedy(Throwable failure) {
@@ -60,12 +67,12 @@ final class BlobClient implements AutoCloseable {
             }
         });
         return call.answer
-                .orTimeout(options.timeout().toNanos(), TimeUnit.NANOSECONDS)
+                .orTimeout(timeout.present().toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionally(failure -> {
                     throw failure instanceof StoreException known
                             ? known
                             : new StoreException(options.store() + " has not answered within "
-                                    + options.timeout().toMillis() + " ms: " + remedy(failure));
+                                    + timeout.present().toMillis() + " ms: " + remedy(failure));
                 });
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.store.azure;
 
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Records as block blobs. A version is the ETag, which Azure makes of the time of the write: it is another one for the
  * same content, also after the blob was deleted. Thread-safe.
  */
-final class BlobRecords implements CasStore {
+final class BlobRecords implements CasStore, RequestTimeout.Owner {
     private static final long TTL_MILLIS_MIN = 2_000;
 
     private static final int OK = 200;
@@ -40,6 +41,11 @@ final class BlobRecords implements CasStore {
         this.options = options;
         this.failures = new Failures(options);
         this.client = new BlobClient(options, tls);
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return client.timeout();
     }
 
     @Override

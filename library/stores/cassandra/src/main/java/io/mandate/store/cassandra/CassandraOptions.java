@@ -11,8 +11,10 @@ import java.util.regex.Pattern;
  *     as {@code system_schema.keyspaces} has them
  * @param perDatacenter whether each data center has elections of its own, see {@link #withLeaderPerDatacenter()}
  * @param timeout after which a request fails; 100 ms to 60 s
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
-public record CassandraOptions(String keyspace, boolean perDatacenter, Duration timeout) {
+public record CassandraOptions(String keyspace, boolean perDatacenter, Duration timeout, boolean timeoutFollowsTtl) {
     /** Longer than what Cassandra does by itself for a write that others contend with. */
     public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(2);
 
@@ -32,9 +34,14 @@ public record CassandraOptions(String keyspace, boolean perDatacenter, Duration 
         }
     }
 
+    /** With a fixed timeout. */
+    public CassandraOptions(String keyspace, boolean perDatacenter, Duration timeout) {
+        this(keyspace, perDatacenter, timeout, false);
+    }
+
     /** With the defaults: one leader in the whole cluster. */
     public static CassandraOptions of(String keyspace) {
-        return new CassandraOptions(keyspace, false, TIMEOUT_DEFAULT);
+        return new CassandraOptions(keyspace, false, TIMEOUT_DEFAULT, true);
     }
 
     /**
@@ -43,12 +50,12 @@ public record CassandraOptions(String keyspace, boolean perDatacenter, Duration 
      * elections never meet those of another.
      */
     public CassandraOptions withLeaderPerDatacenter() {
-        return new CassandraOptions(keyspace, true, timeout);
+        return new CassandraOptions(keyspace, true, timeout, timeoutFollowsTtl);
     }
 
-    /** With another time limit for a request. */
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public CassandraOptions withTimeout(Duration limit) {
-        return new CassandraOptions(keyspace, perDatacenter, limit);
+        return new CassandraOptions(keyspace, perDatacenter, limit, false);
     }
 
     /** The name of the store in messages. */

@@ -3,6 +3,7 @@ package io.mandate.store.cassandra;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.metadata.Node;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Records as rows of a table, each a partition of its own. Each write has a version of its own, which is random: no
  * version returns after a row or the table was deleted. Thread-safe.
  */
-final class CassandraRecords implements CasStore {
+final class CassandraRecords implements CasStore, RequestTimeout.Owner {
     /** A lease is renewed three times in this time, and a write that others contend with may take a second. */
     private static final long TTL_MILLIS_MIN = 2_000;
 
@@ -33,6 +34,11 @@ final class CassandraRecords implements CasStore {
     }
 
     @Override
+    public RequestTimeout requestTimeout() {
+        return requests.timeout();
+    }
+
+    @Override
     public CasGuarantees guarantees() {
         return CasGuarantees.of(options.store(), true)
                 .withTtlMillisMin(TTL_MILLIS_MIN)
@@ -44,7 +50,7 @@ final class CassandraRecords implements CasStore {
         return requests.ask(
                 CasStore.isLease(name),
                 "read a record",
-                table -> table.read(name).thenApply(answer -> record(name, answer.one())));
+                table -> table.read(name, requestTimeout().present()).thenApply(answer -> record(name, answer.one())));
     }
 
     private VersionedRecord record(String name, @Nullable Row row) {
@@ -68,7 +74,13 @@ final class CassandraRecords implements CasStore {
         return requests.ask(
                 CasStore.isLease(name),
                 "write a record",
-                table -> table.write(name, expected, version, content, summary)
+                table -> table.write(
+                                name,
+                                expected,
+                                version,
+                                content,
+                                summary,
+                                requestTimeout().present())
                         .thenApply(answer -> outcome(answer, version)));
     }
 

@@ -10,6 +10,7 @@ import com.datastax.oss.driver.api.core.connection.HeartbeatException;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.UnauthorizedException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import java.util.List;
 import java.util.Map;
@@ -17,14 +18,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Says why a request has failed, and what to do. Immutable. */
+/** Says why a request has failed, and what to do. Thread-safe. */
 final class Failures {
     /** Cassandra's own words, as in "User app has no MODIFY permission on …". */
     private static final Pattern ROLE = Pattern.compile("User (\\S+) has no ");
 
     private final CassandraOptions options;
+    private final RequestTimeout timeout;
 
-    Failures(CassandraOptions options) {
+    Failures(CassandraOptions options, RequestTimeout timeout) {
+        this.timeout = timeout;
         this.options = options;
     }
 
@@ -49,7 +52,7 @@ final class Failures {
             return "no node has accepted a session yet; see whether they run, and this host reaches them";
         }
         if (failure instanceof DriverTimeoutException) {
-            return "no answer within " + options.timeout().toMillis() + " ms; see whether most nodes work";
+            return "no answer within " + timeout.present().toMillis() + " ms; see whether most nodes work";
         }
         if (failure instanceof ClosedConnectionException || failure instanceof HeartbeatException) {
             return "a node closed the connection before it answered, or was silent; later requests go to another one";

@@ -12,6 +12,7 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -66,8 +67,7 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
                         "SELECT version, content FROM " + options.tableCql() + " WHERE name = ?")
                 .setConsistencyLevel(local ? DefaultConsistencyLevel.LOCAL_SERIAL : DefaultConsistencyLevel.SERIAL)
                 .setIdempotent(true)
-                .setExecutionProfile(profile)
-                .setTimeout(options.timeout());
+                .setExecutionProfile(profile);
         // A missing record has the version null.
         SimpleStatement update = SimpleStatement.newInstance("UPDATE " + options.tableCql()
                         + " SET version = ?, content = ?, summary = ? WHERE name = ? IF version = ?")
@@ -78,8 +78,7 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
                 .setConsistencyLevel(local ? DefaultConsistencyLevel.LOCAL_QUORUM : DefaultConsistencyLevel.QUORUM)
                 // So the driver does not repeat it.
                 .setIdempotent(false)
-                .setExecutionProfile(profile)
-                .setTimeout(options.timeout());
+                .setExecutionProfile(profile);
         return session.prepareAsync(select)
                 .thenCombine(
                         session.prepareAsync(update), (read, write) -> new RecordTable(session, prefix, read, write))
@@ -97,13 +96,14 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
                 wrong);
     }
 
-    CompletionStage<AsyncResultSet> read(String name) {
-        return session.executeAsync(select.bind(prefix + name));
+    CompletionStage<AsyncResultSet> read(String name, Duration timeout) {
+        return session.executeAsync(select.bind(prefix + name).setTimeout(timeout));
     }
 
     /** @param expected null if there must be no such record */
     CompletionStage<AsyncResultSet> write(
-            String name, @Nullable UUID expected, UUID version, String content, String summary) {
-        return session.executeAsync(update.bind(version, content, summary, prefix + name, expected));
+            String name, @Nullable UUID expected, UUID version, String content, String summary, Duration timeout) {
+        return session.executeAsync(
+                update.bind(version, content, summary, prefix + name, expected).setTimeout(timeout));
     }
 }

@@ -2,6 +2,7 @@ package io.mandate.store.cassandra;
 
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestSlots;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests, once there is a session and the table was examined. The driver ends each after the timeout of the
- * options. Thread-safe.
+ * Sends requests, once there is a session and the table was examined. The driver ends each after the timeout of its
+ * statement. Thread-safe.
  */
 final class Requests implements AutoCloseable {
     /** More than the driver takes on a busy machine to connect to one node after another. A longer timeout counts. */
@@ -28,6 +29,7 @@ final class Requests implements AutoCloseable {
     }
 
     private final CassandraOptions options;
+    private final RequestTimeout timeout;
     private final SessionSource sessions;
     private final Failures failures;
     private final RequestSlots slots;
@@ -38,15 +40,21 @@ final class Requests implements AutoCloseable {
     /** @param sessions closed with this */
     Requests(SessionSource sessions, CassandraOptions options) {
         this.options = options;
+        this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
         this.sessions = sessions;
-        this.failures = new Failures(options);
-        this.slots = new RequestSlots(options.store(), UNDER_WAY_MAX, options.timeout());
+        this.failures = new Failures(options, timeout);
+        this.slots = new RequestSlots(options.store(), UNDER_WAY_MAX, timeout);
+    }
+
+    RequestTimeout timeout() {
+        return timeout;
     }
 
     /** The table is examined again after a failure only. */
     private synchronized CompletableFuture<RecordTable> table() {
         if (table == null || table.isCompletedExceptionally()) {
-            table = sessions.open().thenCompose(session -> RecordTable.open(session, options));
+            table = sessions.open()
+                    .thenCompose(session -> RecordTable.open(session, options.withTimeout(timeout.present())));
         }
         return table;
     }
@@ -59,7 +67,7 @@ final class Requests implements AutoCloseable {
             asked.answer.completeExceptionally(closed());
         } else {
             table().copy()
-                    .orTimeout(Math.max(OPEN_MILLIS, options.timeout().toMillis()), TimeUnit.MILLISECONDS)
+                    .orTimeout(Math.max(OPEN_MILLIS, timeout.present().toMillis()), TimeUnit.MILLISECONDS)
                     .thenCompose(open -> inTurn(forLease, asked, () -> question.apply(open)))
                     .whenComplete((value, failure) -> {
                         if (failure == null) {

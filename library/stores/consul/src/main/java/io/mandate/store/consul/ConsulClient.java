@@ -1,6 +1,7 @@
 package io.mandate.store.consul;
 
 import io.mandate.election.spi.SecretFile;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.support.HttpRequests;
 import java.net.http.HttpRequest;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends requests to an agent, each once. Thread-safe. */
 final class ConsulClient implements AutoCloseable {
     private final ConsulOptions options;
+    private final RequestTimeout timeout;
     private final HttpRequests requests;
     /** Parameters of all requests. */
     private final String datacenter;
@@ -24,8 +26,8 @@ final class ConsulClient implements AutoCloseable {
     /** @param store its name in messages */
     ConsulClient(String store, ConsulOptions options) {
         this.options = options;
-        this.requests =
-                new HttpRequests(store, "mandate-consul", options.timeout(), options.tls(), ConsulClient::remedy);
+        this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
+        this.requests = new HttpRequests(store, "mandate-consul", timeout, options.tls(), ConsulClient::remedy);
         this.datacenter = options.datacenter().isEmpty() ? "" : "&dc=" + options.datacenter();
         Path file = options.tokenFile();
         this.tokenFile = file == null
@@ -35,6 +37,10 @@ final class ConsulClient implements AutoCloseable {
                         "one line with the secret id of an ACL token",
                         lines -> lines.size() == 1
                                 && ConsulOptions.isToken(lines.get(0).strip()));
+    }
+
+    RequestTimeout timeout() {
+        return timeout;
     }
 
     private static String remedy(Throwable failure) {

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param tls whom to trust, and which certificate to show; null for the settings of the JVM
  * @param partition the admin partition of Consul Enterprise; empty for that of the token
  * @param tokenFile has the secret id of an ACL token, and takes the place of {@code token}; null for none
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
 public record ConsulOptions(
         URI agent,
@@ -30,7 +32,8 @@ public record ConsulOptions(
         String namespace,
         @Nullable SSLContext tls,
         String partition,
-        @Nullable Path tokenFile) {
+        @Nullable Path tokenFile,
+        boolean timeoutFollowsTtl) {
     /** What the keys of the records begin with. */
     public static final String ROOT_DEFAULT = "mandate";
 
@@ -64,6 +67,20 @@ public record ConsulOptions(
         requireName("datacenter", datacenter);
         requireName("namespace", namespace);
         requireName("partition", partition);
+    }
+
+    /** With a fixed timeout. */
+    public ConsulOptions(
+            URI agent,
+            String root,
+            Duration timeout,
+            String token,
+            String datacenter,
+            String namespace,
+            @Nullable SSLContext tls,
+            String partition,
+            @Nullable Path tokenFile) {
+        this(agent, root, timeout, token, datacenter, namespace, tls, partition, tokenFile, false);
     }
 
     /** In the partition of the token, and without a file. */
@@ -103,33 +120,45 @@ public record ConsulOptions(
 
     /** With the defaults: below {@value #ROOT_DEFAULT}, in one second, without a token. */
     public static ConsulOptions of(URI agent) {
-        return new ConsulOptions(agent, ROOT_DEFAULT, TIMEOUT_DEFAULT, "", "", "", null);
+        return new ConsulOptions(agent, ROOT_DEFAULT, TIMEOUT_DEFAULT, "", "", "", null, "", null, true);
     }
 
     /** With other keys. Elections with different roots have nothing to do with each other. */
     public ConsulOptions withRoot(String prefix) {
-        return new ConsulOptions(agent, prefix, timeout, token, datacenter, namespace, tls, partition, tokenFile);
+        return new ConsulOptions(
+                agent, prefix, timeout, token, datacenter, namespace, tls, partition, tokenFile, timeoutFollowsTtl);
     }
 
-    /** With another timeout of requests. */
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public ConsulOptions withTimeout(Duration limit) {
-        return new ConsulOptions(agent, root, limit, token, datacenter, namespace, tls, partition, tokenFile);
+        return new ConsulOptions(agent, root, limit, token, datacenter, namespace, tls, partition, tokenFile, false);
     }
 
     /** With an ACL token. Its policy must let it write the keys below the root. */
     public ConsulOptions withToken(String secretId) {
-        return new ConsulOptions(agent, root, timeout, secretId, datacenter, namespace, tls, partition, null);
+        return new ConsulOptions(
+                agent, root, timeout, secretId, datacenter, namespace, tls, partition, null, timeoutFollowsTtl);
     }
 
     /** With the ACL token in a file, which is read for each request. It replaces {@link #withToken}, and vice versa. */
     public ConsulOptions withTokenFile(Path file) {
         return new ConsulOptions(
-                agent, root, timeout, "", datacenter, namespace, tls, partition, Objects.requireNonNull(file));
+                agent,
+                root,
+                timeout,
+                "",
+                datacenter,
+                namespace,
+                tls,
+                partition,
+                Objects.requireNonNull(file),
+                timeoutFollowsTtl);
     }
 
     /** In another datacenter than the agent's. All candidates of an election must name the same one. */
     public ConsulOptions withDatacenter(String name) {
-        return new ConsulOptions(agent, root, timeout, token, name, namespace, tls, partition, tokenFile);
+        return new ConsulOptions(
+                agent, root, timeout, token, name, namespace, tls, partition, tokenFile, timeoutFollowsTtl);
     }
 
     /**
@@ -137,18 +166,29 @@ public record ConsulOptions(
      * the token has records below the root, those are used and a warning is logged: fencing tokens must not begin anew.
      */
     public ConsulOptions withNamespace(String name) {
-        return new ConsulOptions(agent, root, timeout, token, datacenter, name, tls, partition, tokenFile);
+        return new ConsulOptions(
+                agent, root, timeout, token, datacenter, name, tls, partition, tokenFile, timeoutFollowsTtl);
     }
 
     /** In an admin partition of Consul Enterprise, under the same rules as {@link #withNamespace}. */
     public ConsulOptions withPartition(String name) {
-        return new ConsulOptions(agent, root, timeout, token, datacenter, namespace, tls, name, tokenFile);
+        return new ConsulOptions(
+                agent, root, timeout, token, datacenter, namespace, tls, name, tokenFile, timeoutFollowsTtl);
     }
 
     /** With certificates of its own, for an agent at {@code https://}. */
     public ConsulOptions withTls(SSLContext certificates) {
         return new ConsulOptions(
-                agent, root, timeout, token, datacenter, namespace, certificates, partition, tokenFile);
+                agent,
+                root,
+                timeout,
+                token,
+                datacenter,
+                namespace,
+                certificates,
+                partition,
+                tokenFile,
+                timeoutFollowsTtl);
     }
 
     /** Without the token. */

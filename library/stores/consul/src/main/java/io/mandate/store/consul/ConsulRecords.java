@@ -1,5 +1,6 @@
 package io.mandate.store.consul;
 
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
@@ -17,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Records as keys of Consul, read and written in transactions: other requests answer a write without the new version.
  * Thread-safe.
  */
-final class ConsulRecords implements CasStore {
+final class ConsulRecords implements CasStore, RequestTimeout.Owner {
     /** Most operations in a transaction of Consul 1.8; later versions accept more. */
     private static final int OPERATIONS_MAX = 64;
 
@@ -39,6 +40,11 @@ final class ConsulRecords implements CasStore {
         this.client = new ConsulClient(guarantees.store(), options);
         this.transactions = new Transactions(guarantees.store(), options.root(), client);
         this.place = new RecordsPlace(guarantees.store(), options, transactions);
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return client.timeout();
     }
 
     @Override

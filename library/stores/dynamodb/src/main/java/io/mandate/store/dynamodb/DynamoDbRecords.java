@@ -1,6 +1,7 @@
 package io.mandate.store.dynamodb;
 
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
@@ -29,7 +30,7 @@ import software.amazon.awssdk.services.dynamodb.model.PutItemRequest;
  * Records as items of a table. Each write has a version of its own, which is random: no version returns after an item
  * or the table was deleted. All attributes are strings, which DynamoDB's Time to Live ignores. Thread-safe.
  */
-final class DynamoDbRecords implements CasStore {
+final class DynamoDbRecords implements CasStore, RequestTimeout.Owner {
     private static final String VERSION = "version";
     private static final String CONTENT = "content";
     private static final String SUMMARY = "summary";
@@ -49,7 +50,8 @@ final class DynamoDbRecords implements CasStore {
         this.requests = new AwsRequests<>(
                 "mandate-dynamodb",
                 client,
-                new AwsFailures(options.store(), "DynamoDB", options.timeout(), code -> remedy(options, code)));
+                new AwsFailures(options.store(), "DynamoDB", options.timeout(), code -> remedy(options, code)),
+                options.timeoutFollowsTtl());
         this.table = new Table(requests, options, System::nanoTime);
     }
 
@@ -66,6 +68,11 @@ final class DynamoDbRecords implements CasStore {
             case "ResourceNotFoundException" -> "see who has deleted the table: in a new one, tokens begin again";
             default -> "";
         };
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return requests.timeout();
     }
 
     @Override

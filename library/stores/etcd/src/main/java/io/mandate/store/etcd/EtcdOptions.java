@@ -11,8 +11,11 @@ import java.util.List;
  * @param requestTimeout after which an operation fails; 100 ms to 60 s. After a third of it the next endpoint is tried
  * @param group of a Mandate with several, 0 to {@value #GROUP_MAX}; 0 with an etcd
  * @param security certificates and credentials
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
-public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int group, EtcdSecurity security) {
+public record EtcdOptions(
+        List<String> endpoints, Duration requestTimeout, int group, EtcdSecurity security, boolean timeoutFollowsTtl) {
     /** No cluster has more members. */
     public static final int ENDPOINTS_MAX = 32;
 
@@ -38,6 +41,11 @@ public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int g
         }
     }
 
+    /** With a fixed timeout. */
+    public EtcdOptions(List<String> endpoints, Duration requestTimeout, int group, EtcdSecurity security) {
+        this(endpoints, requestTimeout, group, security, false);
+    }
+
     /** @deprecated use {@link #of}, {@link #withRequestTimeout} and {@link #withGroup} */
     @Deprecated
     @SuppressWarnings("InlineMeSuggester") // Its annotation would be a dependency.
@@ -47,7 +55,7 @@ public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int g
 
     /** With the default timeout, in group 0. */
     public static EtcdOptions of(List<String> endpoints) {
-        return new EtcdOptions(endpoints, REQUEST_TIMEOUT_DEFAULT, 0, EtcdSecurity.NONE);
+        return new EtcdOptions(endpoints, REQUEST_TIMEOUT_DEFAULT, 0, EtcdSecurity.NONE, true);
     }
 
     /**
@@ -64,16 +72,16 @@ public record EtcdOptions(List<String> endpoints, Duration requestTimeout, int g
 
     /** With certificates or credentials. */
     public EtcdOptions withSecurity(EtcdSecurity other) {
-        return new EtcdOptions(endpoints, requestTimeout, group, other);
+        return new EtcdOptions(endpoints, requestTimeout, group, other, timeoutFollowsTtl);
     }
 
-    /** With another timeout. */
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public EtcdOptions withRequestTimeout(Duration timeout) {
-        return new EtcdOptions(endpoints, timeout, group, security);
+        return new EtcdOptions(endpoints, timeout, group, security, false);
     }
 
     /** In another group. {@link EtcdStore#connectFor} finds the one of an election by itself. */
     public EtcdOptions withGroup(int number) {
-        return new EtcdOptions(endpoints, requestTimeout, number, security);
+        return new EtcdOptions(endpoints, requestTimeout, number, security, timeoutFollowsTtl);
     }
 }

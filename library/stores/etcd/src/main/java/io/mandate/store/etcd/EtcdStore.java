@@ -10,11 +10,11 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,12 +40,13 @@ import java.util.zip.CRC32C;
  *
  * <p>Thread-safe.
  */
-public final class EtcdStore implements LeaseStore {
+public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
     private static final long MANDATE_TTL_MILLIS_MIN = 100;
     private static final long ETCD_TTL_MILLIS_MIN = 2_000;
     private static final long ETCD_TTL_MILLIS_STEP = 1_000;
 
     private final Endpoints endpoints;
+    private final RequestTimeout requestTimeout;
     private final KeyReads reads;
     private final KeyWrites writes;
     private final Leases leases;
@@ -53,17 +54,17 @@ public final class EtcdStore implements LeaseStore {
     private final StoreGuarantees guarantees;
     private final int groups;
 
-    private EtcdStore(Endpoints endpoints, Duration requestTimeout, int group) {
-        long timeoutMillis = requestTimeout.toMillis();
-        StoreFailures failures = new StoreFailures(endpoints.name(), timeoutMillis);
+    private EtcdStore(Endpoints endpoints, RequestTimeout requestTimeout, int group) {
+        StoreFailures failures = new StoreFailures(endpoints.name(), requestTimeout);
         RequestIds requestIds = new RequestIds();
         Unary ofKeys = new Unary(endpoints, Endpoints.Lane.KEYS, requestTimeout);
         this.endpoints = endpoints;
+        this.requestTimeout = requestTimeout;
         this.reads = new KeyReads(ofKeys, failures);
         this.writes = new KeyWrites(ofKeys, requestIds, failures);
         this.leases = new Leases(endpoints, requestTimeout, requestIds, failures);
         this.watches = new Watches(endpoints);
-        this.groups = new Greeting(endpoints, timeoutMillis).askGroups(group);
+        this.groups = new Greeting(endpoints, requestTimeout.least().toMillis()).askGroups(group);
         boolean mandate = groups > 0;
         this.guarantees = new StoreGuarantees(
                 (mandate ? "Mandate at " : "etcd at ") + endpoints.name(),
@@ -102,7 +103,10 @@ public final class EtcdStore implements LeaseStore {
                 String.join(",", options.endpoints()),
                 options.group());
         try {
-            return new EtcdStore(endpoints, options.requestTimeout(), options.group());
+            return new EtcdStore(
+                    endpoints,
+                    new RequestTimeout(options.requestTimeout(), options.timeoutFollowsTtl()),
+                    options.group());
         } catch (RuntimeException unreachable) {
             endpoints.close();
             throw unreachable;
@@ -128,7 +132,7 @@ public final class EtcdStore implements LeaseStore {
     public static EtcdStore on(ManagedChannel channel, int group) {
         return new EtcdStore(
                 new Endpoints(List.of(channel), List.of(channel), channel.authority(), group),
-                EtcdOptions.REQUEST_TIMEOUT_DEFAULT,
+                new RequestTimeout(EtcdOptions.REQUEST_TIMEOUT_DEFAULT, true),
                 group);
     }
 
@@ -174,6 +178,11 @@ public final class EtcdStore implements LeaseStore {
     /** How many groups the store has; 0 if it is an etcd, which knows of none. */
     public int groups() {
         return groups;
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return requestTimeout;
     }
 
     @Override

@@ -4,11 +4,11 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseKeepAliveRequest;
 import io.mandate.etcdapi.LeaseKeepAliveResponse;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,22 +42,23 @@ final class KeepAlives implements AutoCloseable {
 
     private final Endpoints endpoints;
     private final Streams streams;
-    private final long timeoutNanos;
+    private final RequestTimeout timeout;
     private final Events events = new Events();
 
     // Only events use what follows.
     private @Nullable Stream stream;
     private boolean closed;
 
-    KeepAlives(Endpoints endpoints, Duration timeout, Streams streams) {
+    KeepAlives(Endpoints endpoints, RequestTimeout timeout, Streams streams) {
         this.streams = streams;
         this.endpoints = endpoints;
-        this.timeoutNanos = timeout.toNanos();
+        this.timeout = timeout;
     }
 
     /** The TTL in seconds by the store's answer; 0 if there is no such lease. Fails after the timeout. */
     CompletableFuture<Long> renew(long leaseId) {
-        return renew(leaseId, Unary.TOKENS_MAX, System.nanoTime() + timeoutNanos);
+        return renew(
+                leaseId, Unary.TOKENS_MAX, System.nanoTime() + timeout.present().toNanos());
     }
 
     /** A stream ends with the token that it began with; the next one has another. */

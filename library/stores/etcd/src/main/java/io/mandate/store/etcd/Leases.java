@@ -3,10 +3,10 @@ package io.mandate.store.etcd;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.LeaseGrpc;
 import io.mandate.etcdapi.LeaseRevokeRequest;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +21,7 @@ final class Leases {
     private static final Logger LOG = LoggerFactory.getLogger("io.mandate.store.etcd.EtcdStore");
 
     private final Endpoints endpoints;
-    private final Duration requestTimeout;
+    private final RequestTimeout requestTimeout;
     private final RequestIds requestIds;
     private final StoreFailures failures;
     private final Unary unary;
@@ -37,7 +37,7 @@ final class Leases {
      */
     private final Map<Long, Long> ttlMillisByLease = new ConcurrentHashMap<>();
 
-    Leases(Endpoints endpoints, Duration requestTimeout, RequestIds requestIds, StoreFailures failures) {
+    Leases(Endpoints endpoints, RequestTimeout requestTimeout, RequestIds requestIds, StoreFailures failures) {
         this.endpoints = endpoints;
         this.requestTimeout = requestTimeout;
         this.requestIds = requestIds;
@@ -47,6 +47,7 @@ final class Leases {
     }
 
     CompletableFuture<LeaseGrant> grant(long ttlMillis) {
+        requestTimeout.granting(ttlMillis);
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setTTL((ttlMillis + 999) / 1_000).build();
         return failures.translated(
@@ -81,7 +82,9 @@ final class Leases {
                         forget(leaseId);
                         return Optional.<Long>empty();
                     }
-                    return Optional.of(ttlMillisByLease.getOrDefault(leaseId, seconds * 1_000));
+                    long ttlMillis = ttlMillisByLease.getOrDefault(leaseId, seconds * 1_000);
+                    requestTimeout.renewed(ttlMillis);
+                    return Optional.of(ttlMillis);
                 })
                 .exceptionally(failure -> {
                     throw failures.translate(failure);

@@ -2,17 +2,18 @@ package io.mandate.store.etcd;
 
 import io.grpc.StatusRuntimeException;
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import java.util.concurrent.CompletableFuture;
 
-/** Turns the failures of requests into a {@link StoreException} that names the store. Immutable. */
+/** Turns the failures of requests into a {@link StoreException} that names the store. Thread-safe. */
 final class StoreFailures {
     private final String store;
-    private final long timeoutMillis;
+    private final RequestTimeout timeout;
 
-    StoreFailures(String store, long timeoutMillis) {
+    StoreFailures(String store, RequestTimeout timeout) {
         this.store = store;
-        this.timeoutMillis = timeoutMillis;
+        this.timeout = timeout;
     }
 
     <A> CompletableFuture<A> translated(CompletableFuture<A> answer) {
@@ -30,7 +31,7 @@ final class StoreFailures {
         String words = cause instanceof StatusRuntimeException refused
                 ? refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()
                         + Refusals.remedy(refused.getStatus())
-                : "no answer within " + timeoutMillis + " ms";
+                : "no answer within " + timeout.present().toMillis() + " ms";
         return new StoreException("the store at " + store + " refused or failed: " + words, cause);
     }
 }

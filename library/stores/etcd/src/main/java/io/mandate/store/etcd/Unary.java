@@ -10,6 +10,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.util.Objects;
@@ -35,13 +36,15 @@ final class Unary {
 
     /** With how many tokens one request is sent: the last one, a newer one, and one from a login of its own. */
     static final int TOKENS_MAX = 3;
+    /** After so many attempts without an answer, the whole store may be slow. */
+    private static final int SILENCES_WHEN_SLOW = 2;
 
     private final Endpoints endpoints;
     private final Endpoints.Lane lane;
-    private final Duration timeout;
+    private final RequestTimeout timeout;
     private final AtomicInteger underWay = new AtomicInteger();
 
-    Unary(Endpoints endpoints, Endpoints.Lane lane, Duration timeout) {
+    Unary(Endpoints endpoints, Endpoints.Lane lane, RequestTimeout timeout) {
         this.lane = lane;
         this.endpoints = endpoints;
         this.timeout = timeout;
@@ -79,9 +82,11 @@ final class Unary {
         private final OfAttempt<Q> request;
         private final OfAttempt<Metadata> metadata;
         private final CompletableFuture<A> answer;
-        private final long endNanos = System.nanoTime() + timeout.toNanos();
+        private final Duration limit = timeout.present();
+        private long endNanos = System.nanoTime() + limit.toNanos();
         private int attempt;
         private int tokens;
+        private int silences;
 
         Attempts(
                 MethodDescriptor<Q, A> method,
@@ -99,8 +104,7 @@ final class Unary {
             Link link = endpoints.current(lane);
             long sentNanos = System.nanoTime();
             long leftNanos = endNanos - sentNanos;
-            // A single endpoint gets the whole time, one of several a part.
-            long patienceNanos = endpoints.count() == 1 ? leftNanos : Math.min(leftNanos, timeout.toNanos() / 3);
+            long patienceNanos = Math.min(leftNanos, attemptNanos());
             ClientCall<Q, A> call = ClientInterceptors.intercept(
                             link.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata.at(attempt)))
                     .newCall(
@@ -127,6 +131,18 @@ final class Unary {
             });
         }
 
+        /** A single endpoint gets the whole time. One of several gets a part, so that a frozen member is left soon. */
+        private long attemptNanos() {
+            return endpoints.count() == 1 || isSlow()
+                    ? limit.toNanos()
+                    : timeout.least().toNanos() / 3;
+        }
+
+        /** Whether the next attempt gets all of a timeout that has grown with the TTL. */
+        private boolean isSlow() {
+            return silences >= SILENCES_WHEN_SLOW && limit.compareTo(timeout.least()) > 0;
+        }
+
         private void failed(Link link, long sentNanos, Status status) {
             if (endpoints.isClosed()) {
                 answer.completeExceptionally(endpoints.closedHere());
@@ -142,6 +158,12 @@ final class Unary {
                 return;
             }
             link.failed(sentNanos);
+            if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                silences++;
+                if (silences == SILENCES_WHEN_SLOW && isSlow()) {
+                    endNanos = System.nanoTime() + limit.toNanos();
+                }
+            }
             endpoints.leave(link);
             // The pause grows when all endpoints have been tried.
             long pauseMillis = RETRIES.pause((attempt - 1) / endpoints.count(), ThreadLocalRandom.current())
@@ -150,12 +172,12 @@ final class Unary {
                 CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS)
                         .execute(this::next);
             } else {
-                answer.completeExceptionally(unreachable(status));
+                answer.completeExceptionally(unreachable(status, limit));
             }
         }
     }
 
-    private StoreException unreachable(Status status) {
+    private StoreException unreachable(Status status, Duration limit) {
         // The description of an exceeded deadline is gRPC's account of where the time went.
         String reason = status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 ? ""
@@ -163,7 +185,7 @@ final class Unary {
                         + (status.getDescription() == null ? "" : ": " + status.getDescription())
                         + tlsFailure(status) + ")";
         return new StoreException(
-                "the store at " + endpoints.name() + " did not answer within " + timeout.toMillis() + " ms" + reason
+                "the store at " + endpoints.name() + " did not answer within " + limit.toMillis() + " ms" + reason
                         + ": check that a majority of its nodes is running, and that they can reach each other",
                 status.asRuntimeException());
     }

@@ -5,12 +5,14 @@ import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +26,15 @@ import org.jspecify.annotations.Nullable;
  * order, so once that is acknowledged they have all that was read.
  */
 final class CheckedTable {
-    static final long KNOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    /** A check is due after half of this. A request that finds none made waits for its own. */
+    static final long KNOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
 
     /** Barriers of many processes would wait for one another on a single row. */
     private static final int BARRIER_ROWS = 64;
 
     private static final int BARRIER_TRIES_MAX = 10;
 
-    private record Known(RecordTable table, Safeguards safeguards, long sinceNanos) {}
+    private record Known(Discovery.Found found, long sinceNanos, AtomicBoolean checkTaken) {}
 
     private interface Use<A> {
         A run(RecordTable table, Safeguards.Session session) throws SQLException;
@@ -57,8 +60,8 @@ final class CheckedTable {
     }
 
     /** As {@link CasStore#readAll}. */
-    List<VersionedRecord> read(Connection connection, List<String> names) throws SQLException {
-        return use(connection, (table, session) -> {
+    List<VersionedRecord> read(Connection connection, List<String> names, Duration limit) throws SQLException {
+        return use(connection, limit, (table, session) -> {
             List<VersionedRecord> found = table.read(connection, names);
             if (session.waitsForReplica() && !areReplicated(names, found)) {
                 long startNanos = clock.getAsLong();
@@ -72,7 +75,7 @@ final class CheckedTable {
                     throw failure;
                 }
                 session.confirmWrite();
-                for (int i = 0; i < names.size() && isInTime(startNanos); i++) {
+                for (int i = 0; i < names.size() && isInTime(startNanos, limit); i++) {
                     replicated.put(names.get(i), found.get(i).version());
                 }
             }
@@ -107,14 +110,15 @@ final class CheckedTable {
     }
 
     /** As {@link CasStore#compareAndSet}. */
-    Optional<String> write(Connection connection, String name, String expectedVersion, String content, String summary)
+    Optional<String> write(
+            Connection connection, String name, String expectedVersion, String content, String summary, Duration limit)
             throws SQLException {
-        return use(connection, (table, session) -> {
+        return use(connection, limit, (table, session) -> {
             long startNanos = clock.getAsLong();
             Optional<String> written = table.write(connection, name, expectedVersion, content, summary);
             if (written.isPresent()) {
                 session.confirmWrite();
-                if (session.waitsForReplica() && !CasStore.isLease(name) && isInTime(startNanos)) {
+                if (session.waitsForReplica() && !CasStore.isLease(name) && isInTime(startNanos, limit)) {
                     replicated.put(name, written.get());
                 }
             }
@@ -123,21 +127,37 @@ final class CheckedTable {
     }
 
     /** A later answer may be that of a commit whose wait the statement's timeout has cancelled. */
-    private boolean isInTime(long startNanos) {
-        return clock.getAsLong() - startNanos < options.timeout().toNanos();
+    private boolean isInTime(long startNanos, Duration limit) {
+        return clock.getAsLong() - startNanos < limit.toNanos();
     }
 
-    private <A> A use(Connection connection, Use<A> use) throws SQLException {
-        int limitMillis = Math.toIntExact(options.timeout().toMillis() + Requests.ABORT_MILLIS);
+    /** Whether the caller should {@link #check}. Only one caller is told so. */
+    boolean takeDueCheck() {
+        Known database = known;
+        return database != null
+                && clock.getAsLong() - database.sinceNanos >= KNOWN_NANOS_MAX / 2
+                && !database.checkTaken.getAndSet(true);
+    }
+
+    /** Finds out again. If that fails, the next request does so too, and reports why. */
+    Discovery.Found check(Connection connection, Duration limit) throws SQLException {
+        return limited(connection, limit, this::discover);
+    }
+
+    private <A> A use(Connection connection, Duration limit, Use<A> use) throws SQLException {
+        return limited(connection, limit, limited -> {
+            Discovery.Found database = know(limited);
+            try (Safeguards.Session session = database.safeguards().begin(limited)) {
+                A result = use.run(new RecordTable(database.sql(), limit, notifies), session);
+                exists = true;
+                return result;
+            }
+        });
+    }
+
+    private <A> A limited(Connection connection, Duration limit, Requests.Request<A> request) throws SQLException {
         try {
-            return NetworkTimeout.run(connection, limitMillis, limited -> {
-                Known database = know(limited);
-                try (Safeguards.Session session = database.safeguards.begin(limited)) {
-                    A result = use.run(database.table, session);
-                    exists = true;
-                    return result;
-                }
-            });
+            return NetworkTimeout.run(connection, Math.toIntExact(limit.toMillis() + Requests.ABORT_MILLIS), request);
         } catch (SQLException | RuntimeException failure) {
             known = null;
             throw failure;
@@ -145,15 +165,17 @@ final class CheckedTable {
     }
 
     /** Requests that come together may all find out. */
-    private Known know(Connection connection) throws SQLException {
+    private Discovery.Found know(Connection connection) throws SQLException {
         Known database = known;
-        long now = clock.getAsLong();
-        if (database == null || now - database.sinceNanos >= KNOWN_NANOS_MAX) {
-            boolean lasts = exists;
-            Discovery.Found found = discovery.of(connection);
-            database = new Known(new RecordTable(found.sql(), options.timeout(), notifies), found.safeguards(), now);
-            known = lasts ? database : null;
-        }
-        return database;
+        return database == null || clock.getAsLong() - database.sinceNanos >= KNOWN_NANOS_MAX
+                ? discover(connection)
+                : database.found;
+    }
+
+    private Discovery.Found discover(Connection connection) throws SQLException {
+        boolean lasts = exists;
+        Discovery.Found found = discovery.of(connection);
+        known = lasts ? new Known(found, clock.getAsLong(), new AtomicBoolean()) : null;
+        return found;
     }
 }

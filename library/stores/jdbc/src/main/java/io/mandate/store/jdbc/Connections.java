@@ -9,6 +9,11 @@ interface Connections extends AutoCloseable {
     /** May wait for as long as it likes. */
     Connection take() throws SQLException;
 
+    /** As {@link #take()}, with a limit for the test of an idle connection. */
+    default Connection take(int testSeconds) throws SQLException {
+        return take();
+    }
+
     void giveBack(Connection connection) throws SQLException;
 
     /** In the place of {@link #giveBack}, for a connection that is broken or leads to the wrong server. */

@@ -57,11 +57,16 @@ final class ConnectionsBesidePool implements Connections {
 
     @Override
     public Connection take() throws SQLException {
+        return take(1);
+    }
+
+    @Override
+    public Connection take(int testSeconds) throws SQLException {
         if (nextLoginNanos - System.nanoTime() > 0) {
             return pool.take();
         }
         try {
-            return own.take();
+            return own.take(testSeconds);
         } catch (SQLException refused) {
             if (SqlFailures.isUnreachable(refused)) {
                 throw refused;

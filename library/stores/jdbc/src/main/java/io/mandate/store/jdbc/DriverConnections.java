@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,9 +19,9 @@ import org.slf4j.LoggerFactory;
 /** Connections of the store's own, which it keeps while they work, and for some minutes at most. Thread-safe. */
 final class DriverConnections implements Connections {
     private static final Logger LOG = LoggerFactory.getLogger(DriverConnections.class);
-    private static final int TEST_SECONDS = 1;
-
-    /** A connection that has just worked is not worth the round trip of a test. */
+    /**
+     * A connection that has just worked is not worth the round trip of a test, nor is one whose last use took so long.
+     */
     private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -36,20 +37,24 @@ final class DriverConnections implements Connections {
         private final Connection connection;
         private final long loginNanos;
         private final long sinceNanos;
+        private final boolean slow;
 
-        Idle(Connection connection, long loginNanos, long sinceNanos) {
+        Idle(Connection connection, long loginNanos, long sinceNanos, boolean slow) {
             this.connection = connection;
             this.loginNanos = loginNanos;
             this.sinceNanos = sinceNanos;
+            this.slow = slow;
         }
     }
+
+    private record Taken(long loginNanos, long sinceNanos) {}
 
     private final Login login;
     private final LongSupplier clock;
     /** The one that was used last is the first. */
     private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
 
-    private final Map<Connection, Long> loginNanosOfTaken = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Map<Connection, Taken> lent = Collections.synchronizedMap(new IdentityHashMap<>());
     private final AtomicBoolean replacing = new AtomicBoolean();
     private volatile long nextReplacementNanos;
     /** Connections that had logged in by then have been replaced. */
@@ -71,12 +76,18 @@ final class DriverConnections implements Connections {
 
     @Override
     public Connection take() throws SQLException {
+        return take(1);
+    }
+
+    @Override
+    public Connection take(int testSeconds) throws SQLException {
         Idle kept = idle.poll();
         long now = clock.getAsLong();
         if (kept == null) {
             return taken(login.open(), now);
         }
-        if (!(now - kept.sinceNanos < TRUSTED_NANOS ? !kept.connection.isClosed() : works(kept.connection))) {
+        boolean trusted = kept.slow || now - kept.sinceNanos < TRUSTED_NANOS;
+        if (!(trusted ? !kept.connection.isClosed() : works(kept.connection, testSeconds))) {
             discard(kept.connection);
             return taken(login.open(), now);
         }
@@ -100,29 +111,29 @@ final class DriverConnections implements Connections {
         }
     }
 
-    private static boolean works(Connection connection) {
+    private static boolean works(Connection connection, int seconds) {
         try {
-            return connection.isValid(TEST_SECONDS);
+            return connection.isValid(seconds);
         } catch (SQLException broken) {
             return false;
         }
     }
 
     private Connection taken(Connection connection, long loginNanos) {
-        loginNanosOfTaken.put(connection, loginNanos);
+        lent.put(connection, new Taken(loginNanos, clock.getAsLong()));
         return connection;
     }
 
     /** Whether a connection was taken here, and is not back. */
     boolean hasLent(Connection connection) {
-        return loginNanosOfTaken.containsKey(connection);
+        return lent.containsKey(connection);
     }
 
     @Override
     public void giveBack(Connection connection) {
         long now = clock.getAsLong();
-        Long loginNanos = loginNanosOfTaken.remove(connection);
-        idle.push(new Idle(connection, loginNanos == null ? now : loginNanos, now));
+        Taken taken = Objects.requireNonNullElse(lent.remove(connection), new Taken(now, now));
+        idle.push(new Idle(connection, taken.loginNanos, now, now - taken.sinceNanos >= TRUSTED_NANOS));
         for (Idle kept : idle) {
             boolean unwanted =
                     closed || kept.loginNanos - retiredUntilNanos <= 0 || now - kept.sinceNanos >= IDLE_NANOS_MAX;
@@ -135,7 +146,7 @@ final class DriverConnections implements Connections {
     /** The idle ones go too: they lead to the same server, and each would cost a request to find that out. */
     @Override
     public void discard(Connection connection) {
-        loginNanosOfTaken.remove(connection);
+        lent.remove(connection);
         List<Connection> others = drain();
         closeQuietly(connection);
         others.forEach(DriverConnections::closeQuietly);

@@ -13,14 +13,17 @@ import org.jspecify.annotations.Nullable;
  * @param table its name in SQL, also with its schema: {@code ops.mandate}. Parts in double quotes mean what they mean
  *     in SQL, also on MySQL
  * @param replication whether a failover may lose commits
- * @param timeout after which a request fails; 50 ms to a minute, by default a second
+ * @param timeout after which a request fails; 50 ms to a minute, by default a second at least
  * @param notifications where to hear of changes, see {@link #notifications(DataSource)}; null for nowhere
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
 public record JdbcOptions(
         String table,
         Replication replication,
         Duration timeout,
-        @Nullable DataSource notifications) {
+        @Nullable DataSource notifications,
+        boolean timeoutFollowsTtl) {
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(50);
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
 
@@ -33,7 +36,7 @@ public record JdbcOptions(
 
     /** The table {@code mandate} in the schema of the connection, and a second for a request. */
     public static final JdbcOptions DEFAULT =
-            new JdbcOptions("mandate", Replication.UNDECLARED, Duration.ofSeconds(1), null);
+            new JdbcOptions("mandate", Replication.UNDECLARED, Duration.ofSeconds(1), null, true);
 
     /** Checks the bounds. */
     public JdbcOptions {
@@ -45,6 +48,11 @@ public record JdbcOptions(
             throw new IllegalArgumentException(
                     "a timeout of " + timeout + " is not between " + TIMEOUT_MIN + " and " + TIMEOUT_MAX);
         }
+    }
+
+    /** With a fixed timeout. */
+    public JdbcOptions(String table, Replication replication, Duration timeout, @Nullable DataSource notifications) {
+        this(table, replication, timeout, notifications, false);
     }
 
     /** The parts of a table's name, without their quotes. */
@@ -61,17 +69,17 @@ public record JdbcOptions(
 
     /** With another table. */
     public JdbcOptions table(String name) {
-        return new JdbcOptions(name, replication, timeout, notifications);
+        return new JdbcOptions(name, replication, timeout, notifications, timeoutFollowsTtl);
     }
 
     /** With a declaration of what a failover may lose. */
     public JdbcOptions replication(Replication declared) {
-        return new JdbcOptions(table, declared, timeout, notifications);
+        return new JdbcOptions(table, declared, timeout, notifications, timeoutFollowsTtl);
     }
 
-    /** With another time limit for a request. */
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public JdbcOptions timeout(Duration limit) {
-        return new JdbcOptions(table, replication, limit, notifications);
+        return new JdbcOptions(table, replication, limit, notifications, false);
     }
 
     /** The same as {@link #timeout(Duration)}, under the name that it has in the options of the other stores. */
@@ -87,6 +95,6 @@ public record JdbcOptions(
      *     while the store is open; it must not lead through PgBouncer in transaction mode, which loses notifications
      */
     public JdbcOptions notifications(DataSource direct) {
-        return new JdbcOptions(table, replication, timeout, direct);
+        return new JdbcOptions(table, replication, timeout, direct, timeoutFollowsTtl);
     }
 }

@@ -1,10 +1,12 @@
 package io.mandate.store.jdbc;
 
 import io.mandate.election.store.LeaseBinding;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,11 +16,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The records of a store in its table. Thread-safe. */
-final class JdbcRecords implements CasStore {
+final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     static final int RECORD_BYTES_MAX = 250_000;
 
     private final CasGuarantees guarantees;
     private final Connections connections;
+    private final RequestTimeout timeout;
     private final Requests requests;
     private final @Nullable Notifications notifications;
     private final RecordWatches watches = new RecordWatches();
@@ -53,7 +56,13 @@ final class JdbcRecords implements CasStore {
                 CasGuarantees.of("database table " + options.table(), true).withRecordBytesMax(RECORD_BYTES_MAX);
         this.requests =
                 new Requests(connections, guarantees.store(), options.timeout().toMillis());
+        this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
         this.notifications = listening == null ? null : listen.apply(listening, watches);
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return timeout;
     }
 
     @Override
@@ -68,10 +77,12 @@ final class JdbcRecords implements CasStore {
 
     @Override
     public CompletableFuture<List<VersionedRecord>> readAll(List<String> names) {
-        return ask(names.get(0), connection -> table.read(connection, names)).thenApply(found -> {
-            noteTimeline(RecordVersion.parse(found.get(0).version()).timeline());
-            return found;
-        });
+        Duration limit = timeout.present();
+        return ask(names.get(0), limit, connection -> table.read(connection, names, limit))
+                .thenApply(found -> {
+                    noteTimeline(RecordVersion.parse(found.get(0).version()).timeline());
+                    return found;
+                });
     }
 
     /** A failover may have lost the key of a leader, which nobody would look at otherwise. */
@@ -85,7 +96,8 @@ final class JdbcRecords implements CasStore {
     @Override
     public CompletableFuture<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary) {
-        return ask(name, connection -> table.write(connection, name, expectedVersion, content, summary))
+        Duration limit = timeout.present();
+        return ask(name, limit, connection -> table.write(connection, name, expectedVersion, content, summary, limit))
                 .exceptionallyCompose(failure ->
                         // It is known that nothing was written, and the read that follows a refusal says why.
                         UnsuitableServerException.hasPreventedWrite(failure)
@@ -93,12 +105,22 @@ final class JdbcRecords implements CasStore {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    private <A> CompletableFuture<A> ask(String name, Requests.Request<A> request) {
-        CompletableFuture<A> answer = CasStore.isLease(name) ? requests.askForLease(request) : requests.ask(request);
+    /** @param limit also that of the statements, so that an answer in time is not that of a cancelled one */
+    private <A> CompletableFuture<A> ask(String name, Duration limit, Requests.Request<A> request) {
+        CompletableFuture<A> answer =
+                CasStore.isLease(name) ? requests.askForLease(limit, request) : requests.ask(limit, request);
+        answer.thenRun(() -> checkIfDue(limit));
         if (notifications != null) {
             notifications.mustNotStarve(answer);
         }
         return answer;
+    }
+
+    /** In a request of its own: on a slow database, the checks would take the time of a renewal. */
+    private void checkIfDue(Duration limit) {
+        if (table.takeDueCheck()) {
+            requests.ask(limit, connection -> table.check(connection, limit));
+        }
     }
 
     @Override
@@ -125,7 +147,7 @@ final class JdbcRecords implements CasStore {
 
     @Override
     public CompletableFuture<Set<String>> closedAmong(Set<String> names) {
-        return requests.ask(connection -> KeptConnection.closedAmong(connection, names));
+        return requests.ask(timeout.present(), connection -> KeptConnection.closedAmong(connection, names));
     }
 
     @Override

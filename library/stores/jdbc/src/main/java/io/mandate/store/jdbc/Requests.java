@@ -5,6 +5,7 @@ import io.mandate.election.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +43,11 @@ final class Requests {
 
     /** After the time of a request: the database counts in whole seconds, and from the beginning of the statement. */
     static final long ABORT_MILLIS = 1_500;
+    /**
+     * The first request checks the database, in about so many statements. Where the timeout has grown with the TTL,
+     * each may be slow, and an abort would make every later request begin the checks anew.
+     */
+    private static final int STATEMENTS_MAX = 10;
 
     /** How often in the time of a request that waits it is seen whether a worker has become overdue. */
     private static final int LOOKS_PER_TIMEOUT = 4;
@@ -67,7 +73,13 @@ final class Requests {
     private boolean looksAgain;
     private boolean closed;
 
-    /** @param store for messages */
+    /** How long the test of an idle connection may take: on a slow database, as long as the last request may. */
+    private volatile int testSeconds = 1;
+
+    /**
+     * @param store for messages
+     * @param timeoutMillis the shortest limit of a request, after which a login is overdue
+     */
     Requests(Connections connections, String store, long timeoutMillis) {
         this.connections = connections;
         this.store = store;
@@ -79,13 +91,13 @@ final class Requests {
                 Executors.newCachedThreadPool(task -> Daemons.of(task, "mandate-jdbc-" + created.incrementAndGet()));
     }
 
-    <A> CompletableFuture<A> ask(Request<A> request) {
-        return enqueue(new Asked<>(request, others), WAITING_MAX);
+    <A> CompletableFuture<A> ask(Duration limit, Request<A> request) {
+        return enqueue(new Asked<>(request, others, limit), WAITING_MAX);
     }
 
     /** As {@link #ask}, before all requests that are not for leases. */
-    <A> CompletableFuture<A> askForLease(Request<A> request) {
-        return enqueue(new Asked<>(request, leases), LEASES_WAITING_MAX);
+    <A> CompletableFuture<A> askForLease(Duration limit, Request<A> request) {
+        return enqueue(new Asked<>(request, leases, limit), LEASES_WAITING_MAX);
     }
 
     private synchronized <A> CompletableFuture<A> enqueue(Asked<A> asked, int waitingMax) {
@@ -96,10 +108,11 @@ final class Requests {
             return CompletableFuture.failedFuture(new StoreException(waitingMax + " requests to " + store
                     + " wait for a connection: ask for less at a time, or see why it is slow"));
         }
+        testSeconds = asked.limitMillis > timeoutMillis ? Math.max(1, (int) (asked.limitMillis / 1_000)) : 1;
         asked.queue.add(asked);
         unanswered.add(asked);
         startWorkers();
-        return asked.answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).handle((value, failure) -> {
+        return asked.answer.orTimeout(asked.limitMillis, TimeUnit.MILLISECONDS).handle((value, failure) -> {
             forget(asked);
             if (failure == null) {
                 return value;
@@ -177,7 +190,7 @@ final class Requests {
 
     private @Nullable Connection connect(Workers.Worker worker) {
         try {
-            return connections.take();
+            return connections.take(testSeconds);
         } catch (Throwable failure) {
             Asked<?> refused = refusedWith(worker);
             if (refused != null) {
@@ -254,21 +267,24 @@ final class Requests {
         }
         for (Asked<?> asked : failing) {
             asked.answer.completeExceptionally(closed());
-            asked.abortSoon();
+            asked.abortAfter(ABORT_MILLIS);
         }
     }
 
     private final class Asked<A> {
         private final Request<A> request;
         private final Set<Asked<?>> queue;
-        private final long deadlineNanos = System.nanoTime() + timeoutNanos;
+        private final long limitMillis;
+        private final long deadlineNanos;
         private final CompletableFuture<A> answer = new CompletableFuture<>();
         private volatile boolean sent;
         private volatile @Nullable Connection used;
         /** Guarded by this, which only the worker and the thread that aborts take: an abort can hang. */
         private boolean aborted;
 
-        Asked(Request<A> request, Set<Asked<?>> queue) {
+        Asked(Request<A> request, Set<Asked<?>> queue, Duration limit) {
+            this.limitMillis = limit.toMillis();
+            this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMillis);
             this.request = request;
             this.queue = queue;
         }
@@ -307,20 +323,20 @@ final class Requests {
 
         StoreException overdue() {
             if (!sent) {
-                return new StoreException("there was no connection to " + store + " for " + timeoutMillis
+                return new StoreException("there was no connection to " + store + " for " + limitMillis
                         + " ms: see whether the pool has one left, and whether the database can be reached"
                         + remedyForStuckWorkers());
             }
-            abortSoon();
-            return new StoreException(store + " has not answered within " + timeoutMillis
+            abortAfter(ABORT_MILLIS + STATEMENTS_MAX * (limitMillis - timeoutMillis));
+            return new StoreException(store + " has not answered within " + limitMillis
                     + " ms: see whether the database is overloaded, or another session has locked its rows");
         }
 
-        void abortSoon() {
+        void abortAfter(long millis) {
             if (used == null) {
                 return;
             }
-            after(ABORT_MILLIS, () -> {
+            after(millis, () -> {
                 synchronized (Requests.this) {
                     if (used != null) {
                         threads.execute(this::abort);

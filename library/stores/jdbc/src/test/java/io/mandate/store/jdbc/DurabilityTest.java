@@ -21,13 +21,13 @@ class DurabilityTest {
         AtomicLong nowNanos = new AtomicLong();
         CheckedTable table = new CheckedTable(OPTIONS.table("public.\"Unlogged\""), false, nowNanos::get);
         try (Connection connection = DriverManager.getConnection(Server.POSTGRESQL.url())) {
-            table.read(connection, List.of("keys/1"));
-            table.read(connection, List.of("keys/1"));
+            table.read(connection, List.of("keys/1"), OPTIONS.timeout());
+            table.read(connection, List.of("keys/1"), OPTIONS.timeout());
             Queries.execute(connection, "ALTER TABLE \"Unlogged\" SET UNLOGGED");
 
             nowNanos.addAndGet(CheckedTable.KNOWN_NANOS_MAX);
 
-            assertThatThrownBy(() -> table.read(connection, List.of("keys/1")))
+            assertThatThrownBy(() -> table.read(connection, List.of("keys/1"), OPTIONS.timeout()))
                     .hasMessageContainingAll("is UNLOGGED", "SET LOGGED");
         }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.store.StoreException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -39,8 +40,10 @@ class RequestsTest {
     private final AtomicInteger hung = new AtomicInteger();
     private final CompletableFuture<Boolean> testEnds = new CompletableFuture<>();
     private final List<Requests> opened = new ArrayList<>();
+    private Duration limit = Duration.ofMillis(FOR_EVER_MILLIS);
 
     private Requests requests(long timeoutMillis) {
+        limit = Duration.ofMillis(timeoutMillis);
         Requests requests = new Requests(Connections.of(Fake.source(this::take)), "the store", timeoutMillis);
         opened.add(requests);
         return requests;
@@ -95,11 +98,11 @@ class RequestsTest {
         Requests requests = requests(1_000);
         List<CompletableFuture<String>> early = new ArrayList<>();
         for (int i = 0; i < THREADS_FOR_KEYS; i++) {
-            early.add(requests.ask(connection -> "too late"));
+            early.add(requests.ask(limit, connection -> "too late"));
         }
         early.forEach(answer -> assertFails(answer, "no connection to the store for 1000 ms", "pool"));
 
-        CompletableFuture<String> later = requests.ask(connection -> "in time");
+        CompletableFuture<String> later = requests.ask(limit, connection -> "in time");
         poolWorks.countDown();
 
         assertThat(later.join()).isEqualTo("in time");
@@ -112,7 +115,7 @@ class RequestsTest {
         Requests requests = requests(500);
         List<CompletableFuture<String>> unanswered = new ArrayList<>();
         for (int i = 0; i < THREADS_FOR_KEYS; i++) {
-            unanswered.add(requests.ask(connection -> {
+            unanswered.add(requests.ask(limit, connection -> {
                 try {
                     aborted.await();
                 } catch (InterruptedException interrupted) {
@@ -151,7 +154,7 @@ class RequestsTest {
         Requests requests = requests(500);
         hanging.add("abort");
         for (int i = 0; i < THREADS_FOR_KEYS; i++) {
-            requests.ask(connection -> testEnds.join());
+            requests.ask(limit, connection -> testEnds.join());
         }
         eventually("each abort hangs", () -> hung.get() == THREADS_FOR_KEYS);
 
@@ -165,10 +168,10 @@ class RequestsTest {
         eventually(
                 "the queue is full",
                 () -> IntStream.range(0, 100)
-                        .anyMatch(
-                                i -> requests.ask(connection -> testEnds.join()).isCompletedExceptionally()));
+                        .anyMatch(i -> requests.ask(limit, connection -> testEnds.join())
+                                .isCompletedExceptionally()));
 
-        assertThat(requests.askForLease(connection -> "renewed").join()).isEqualTo("renewed");
+        assertThat(requests.askForLease(limit, connection -> "renewed").join()).isEqualTo("renewed");
     }
 
     @Test
@@ -183,8 +186,8 @@ class RequestsTest {
                 FOR_EVER_MILLIS);
         opened.add(requests);
         poolWorks.countDown();
-        CompletableFuture<String> key = requests.ask(connection -> "key");
-        CompletableFuture<String> lease = requests.askForLease(connection -> "lease");
+        CompletableFuture<String> key = requests.ask(limit, connection -> "key");
+        CompletableFuture<String> lease = requests.askForLease(limit, connection -> "lease");
 
         pool.release();
 
@@ -198,10 +201,10 @@ class RequestsTest {
         Requests requests = requests(10 * FOR_EVER_MILLIS);
         CompletableFuture<Boolean> firstEnds = new CompletableFuture<>();
         CompletableFuture<Boolean> firstRuns = new CompletableFuture<>();
-        requests.ask(connection -> firstRuns.complete(true) && firstEnds.join());
+        requests.ask(limit, connection -> firstRuns.complete(true) && firstEnds.join());
         firstRuns.join(); // until then, a lease would get the connection that was taken for it
         hanging.add("login");
-        CompletableFuture<String> lease = requests.askForLease(connection -> "renewed");
+        CompletableFuture<String> lease = requests.askForLease(limit, connection -> "renewed");
         eventually("a login hangs", () -> hung.get() == 1);
         hanging.clear();
 
@@ -214,12 +217,12 @@ class RequestsTest {
     void overdueRequestsAreNotSentAndTakeNoRoom() {
         Requests requests = requests(500);
         AtomicInteger sent = new AtomicInteger();
-        Stream.generate(() -> requests.ask(connection -> sent.incrementAndGet()))
+        Stream.generate(() -> requests.ask(limit, connection -> sent.incrementAndGet()))
                 .limit(1_000)
                 .toList()
                 .forEach(answer -> assertFails(answer, "no connection"));
 
-        assertFails(requests.ask(connection -> sent.incrementAndGet()), "no connection");
+        assertFails(requests.ask(limit, connection -> sent.incrementAndGet()), "no connection");
         poolWorks.countDown();
         eventually("a later request is answered", () -> answers(requests));
         assertThat(sent).hasValue(0);
@@ -229,11 +232,11 @@ class RequestsTest {
     void aPoolIsMadeToDropAConnectionThatIsReadOnlyAndNoOther() {
         poolWorks.countDown();
         Requests requests = requests(FOR_EVER_MILLIS);
-        assertFails(requests.ask(failing("57014")), "failed");
+        assertFails(requests.ask(limit, failing("57014")), "failed");
         eventually("it is given back", () -> givenBack.get() == 1);
         assertThat(aborted.getCount()).isOne();
 
-        assertFails(requests.ask(failing("25006")), "failed");
+        assertFails(requests.ask(limit, failing("25006")), "failed");
 
         eventually("it is aborted", () -> aborted.getCount() == 0);
     }
@@ -244,9 +247,9 @@ class RequestsTest {
         };
     }
 
-    private static boolean answers(Requests requests) {
+    private boolean answers(Requests requests) {
         try {
-            return requests.ask(connection -> true).join();
+            return requests.ask(limit, connection -> true).join();
         } catch (CompletionException overdue) {
             return false;
         }
@@ -256,20 +259,20 @@ class RequestsTest {
     void requestsBeyondTheLimitAreRefusedAtOnce() {
         Requests requests = requests(FOR_EVER_MILLIS);
         for (int i = 0; i < 1_000; i++) {
-            requests.ask(connection -> "waits");
+            requests.ask(limit, connection -> "waits");
         }
 
-        assertFails(requests.ask(connection -> "one too many"), "1000 requests to the store wait");
+        assertFails(requests.ask(limit, connection -> "one too many"), "1000 requests to the store wait");
     }
 
     @Test
     void closingFailsWhatIsUnderWayAndWhatComesLater() {
         Requests requests = requests(FOR_EVER_MILLIS);
-        CompletableFuture<String> underWay = requests.ask(connection -> "never");
+        CompletableFuture<String> underWay = requests.ask(limit, connection -> "never");
 
         requests.close();
 
         assertFails(underWay, "closed here");
-        assertFails(requests.ask(connection -> "never"), "closed here");
+        assertFails(requests.ask(limit, connection -> "never"), "closed here");
     }
 }

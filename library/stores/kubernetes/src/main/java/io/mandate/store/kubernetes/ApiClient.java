@@ -2,6 +2,7 @@ package io.mandate.store.kubernetes;
 
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestSlots;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.kubernetes.Credentials.Shown;
 import io.mandate.store.support.HttpRequests;
@@ -38,6 +39,7 @@ final class ApiClient implements AutoCloseable {
     private static final long IDLE_THREAD_SECONDS = 10;
 
     private final KubernetesOptions options;
+    private final RequestTimeout timeout;
     private final Credentials credentials;
     private final Set<Call> owed = ConcurrentHashMap.newKeySet();
     private final AtomicInteger threads = new AtomicInteger();
@@ -59,11 +61,16 @@ final class ApiClient implements AutoCloseable {
 
     ApiClient(KubernetesOptions options) {
         this.options = options;
+        this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
         this.server = options.server().toString().replaceFirst("/+$", "");
         this.name = "Kubernetes at " + server + ", namespace " + options.namespace();
-        this.slots = new RequestSlots(name, UNDER_WAY_MAX, options.timeout());
+        this.slots = new RequestSlots(name, UNDER_WAY_MAX, timeout);
         this.credentials = new Credentials(name, options);
         this.connections = new Connections(this::open);
+    }
+
+    RequestTimeout timeout() {
+        return timeout;
     }
 
     private HttpClient open(Access access) {
@@ -98,7 +105,7 @@ final class ApiClient implements AutoCloseable {
      * @param body in JSON; empty for none
      */
     CompletableFuture<Answer> send(boolean forLease, String method, String path, String body) {
-        Call call = new Call(forLease, method, path, body, HttpRequests.text(), options.timeout());
+        Call call = new Call(forLease, method, path, body, HttpRequests.text(), timeout.present());
         return begin(call, () -> slots.send(forLease, call.answer, () -> executor.execute(call)));
     }
 
@@ -109,7 +116,7 @@ final class ApiClient implements AutoCloseable {
      * @param line gets each line of an answer with status 200
      */
     CompletableFuture<Void> stream(String path, Duration limit, Consumer<String> line) {
-        Call call = new Call(false, "GET", path, "", new LineHandler(line), limit.plus(options.timeout()));
+        Call call = new Call(false, "GET", path, "", new LineHandler(line), limit.plus(timeout.present()));
         connections.add(call.answer);
         return begin(call, () -> executor.execute(call)).thenAccept(answer -> {
             if (answer.status() != Answer.OK) {
@@ -156,7 +163,7 @@ final class ApiClient implements AutoCloseable {
         if (failure instanceof StoreException known) {
             return known;
         }
-        String late = " within " + options.timeout().toMillis() + " ms: ";
+        String late = " within " + timeout.present().toMillis() + " ms: ";
         if (failure instanceof TimeoutException && waitsForCredentials) {
             return new StoreException(
                     "the source of the credentials for " + name + " has not answered" + late
@@ -221,7 +228,7 @@ final class ApiClient implements AutoCloseable {
             this.body = body;
             this.handler = handler;
             this.deadline = new Deadline(answer, limit);
-            this.throttling = new Throttling(forLease, options.timeout());
+            this.throttling = new Throttling(forLease, timeout.present());
         }
 
         @Override

@@ -19,9 +19,17 @@ import javax.net.ssl.SSLContext;
  * @param tls whom to trust, and the client's certificate if it has one
  * @param timeout after which a request fails; 100 ms to 60 s. If the server asks to wait (429), up to 3 s are added,
  *     but not for a lease
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
 public record KubernetesOptions(
-        URI server, String namespace, String prefix, Supplier<String> token, SSLContext tls, Duration timeout) {
+        URI server,
+        String namespace,
+        String prefix,
+        Supplier<String> token,
+        SSLContext tls,
+        Duration timeout,
+        boolean timeoutFollowsTtl) {
     public static final String PREFIX_DEFAULT = "mandate";
 
     public static final int PREFIX_CHARS_MAX = 63;
@@ -47,6 +55,12 @@ public record KubernetesOptions(
             throw new IllegalArgumentException(
                     "a timeout of " + timeout + " is not between " + TIMEOUT_MIN + " and " + TIMEOUT_MAX);
         }
+    }
+
+    /** With a fixed timeout. */
+    public KubernetesOptions(
+            URI server, String namespace, String prefix, Supplier<String> token, SSLContext tls, Duration timeout) {
+        this(server, namespace, prefix, token, tls, timeout, false);
     }
 
     private static IllegalArgumentException noAddress(String server) {
@@ -99,28 +113,28 @@ public record KubernetesOptions(
     public static KubernetesOptions of(String server, String namespace) {
         try {
             return new KubernetesOptions(
-                    new URI(server), namespace, PREFIX_DEFAULT, () -> "", Certificates.ofJvm(), TIMEOUT_DEFAULT);
+                    new URI(server), namespace, PREFIX_DEFAULT, () -> "", Certificates.ofJvm(), TIMEOUT_DEFAULT, true);
         } catch (URISyntaxException noUri) {
             throw noAddress(server);
         }
     }
 
     public KubernetesOptions withNamespace(String name) {
-        return new KubernetesOptions(server, name, prefix, token, tls, timeout);
+        return new KubernetesOptions(server, name, prefix, token, tls, timeout, timeoutFollowsTtl);
     }
 
     public KubernetesOptions withPrefix(String beginning) {
-        return new KubernetesOptions(server, namespace, beginning, token, tls, timeout);
+        return new KubernetesOptions(server, namespace, beginning, token, tls, timeout, timeoutFollowsTtl);
     }
 
     /** With a source of bearer tokens, because most tokens expire. */
     public KubernetesOptions withToken(Supplier<String> source) {
-        return new KubernetesOptions(server, namespace, prefix, source, tls, timeout);
+        return new KubernetesOptions(server, namespace, prefix, source, tls, timeout, timeoutFollowsTtl);
     }
 
     /** With a source of trust that is not a certificate in a text. */
     public KubernetesOptions withTls(SSLContext context) {
-        return new KubernetesOptions(server, namespace, prefix, token, context, timeout);
+        return new KubernetesOptions(server, namespace, prefix, token, context, timeout, timeoutFollowsTtl);
     }
 
     /**
@@ -143,7 +157,8 @@ public record KubernetesOptions(
         return withTls(Certificates.trusting(authority, certificate, key));
     }
 
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public KubernetesOptions withTimeout(Duration limit) {
-        return new KubernetesOptions(server, namespace, prefix, token, tls, limit);
+        return new KubernetesOptions(server, namespace, prefix, token, tls, limit, false);
     }
 }

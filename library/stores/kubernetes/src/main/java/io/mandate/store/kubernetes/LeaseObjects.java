@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasGuarantees;
@@ -28,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>The epoch of a record is the time when the object was created, by the server's clock. So fencing tokens also grow
  * when somebody has deleted the objects, or when an application moves to another cluster.
  */
-final class LeaseObjects implements CasStore {
+final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     private static final String API_VERSION = "coordination.k8s.io/v1";
     private static final String CONTENT = "mandate.io/content";
     private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
@@ -75,6 +76,11 @@ final class LeaseObjects implements CasStore {
                 .withReadAllMax(READ_ALL_MAX)
                 .withTtlMillisMin(TTL_MILLIS_MIN)
                 .withWatches();
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return api.timeout();
     }
 
     @Override

@@ -10,8 +10,10 @@ import java.util.regex.Pattern;
  *     {@code admin}
  * @param collection 1 to 120 letters, digits, dots, hyphens and underscores; created by the first write
  * @param timeout after which a request fails; 100 ms to 60 s
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
-public record MongoOptions(String database, String collection, Duration timeout) {
+public record MongoOptions(String database, String collection, Duration timeout, boolean timeoutFollowsTtl) {
     /** The collection of {@link #of}. */
     public static final String COLLECTION_DEFAULT = "mandate";
 
@@ -35,19 +37,24 @@ public record MongoOptions(String database, String collection, Duration timeout)
         }
     }
 
+    /** With a fixed timeout. */
+    public MongoOptions(String database, String collection, Duration timeout) {
+        this(database, collection, timeout, false);
+    }
+
     /** With the defaults. */
     public static MongoOptions of(String database) {
-        return new MongoOptions(database, COLLECTION_DEFAULT, TIMEOUT_DEFAULT);
+        return new MongoOptions(database, COLLECTION_DEFAULT, TIMEOUT_DEFAULT, true);
     }
 
     /** With another collection. */
     public MongoOptions withCollection(String name) {
-        return new MongoOptions(database, name, timeout);
+        return new MongoOptions(database, name, timeout, timeoutFollowsTtl);
     }
 
-    /** With another time limit for a request. */
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public MongoOptions withTimeout(Duration limit) {
-        return new MongoOptions(database, collection, limit);
+        return new MongoOptions(database, collection, limit, false);
     }
 
     /** The name of the store in messages. */

@@ -9,6 +9,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.result.UpdateResult;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasGuarantees;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The application's client may repeat a write. That is harmless, because the server knows it by its session and
  * number, and answers with its first result (MongoDB's manual, "Retryable Writes").
  */
-final class MongoRecords implements CasStore {
+final class MongoRecords implements CasStore, RequestTimeout.Owner {
     private final ClientSource clients;
     private final MongoOptions options;
     private final Requests requests;
@@ -45,6 +46,11 @@ final class MongoRecords implements CasStore {
         this.options = options;
         this.requests = new Requests(clients, options);
         this.changes = new ChangeStream(clients, options);
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return requests.timeout();
     }
 
     @Override

@@ -3,8 +3,11 @@ package io.mandate.store.mongodb;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import io.mandate.election.store.RequestSlots;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +44,7 @@ final class Requests implements AutoCloseable {
 
     private final ClientSource clients;
     private final MongoOptions options;
+    private final RequestTimeout timeout;
     private final RequestSlots slots;
     private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("mandate-mongodb-request"));
     private final Set<Asked<?>> unanswered = ConcurrentHashMap.newKeySet();
@@ -50,7 +54,12 @@ final class Requests implements AutoCloseable {
     Requests(ClientSource clients, MongoOptions options) {
         this.clients = clients;
         this.options = options;
-        this.slots = new RequestSlots(options.store(), UNDER_WAY_MAX, options.timeout());
+        this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
+        this.slots = new RequestSlots(options.store(), UNDER_WAY_MAX, timeout);
+    }
+
+    RequestTimeout timeout() {
+        return timeout;
     }
 
     /** @param request in messages, such as "write a record" */
@@ -72,13 +81,14 @@ final class Requests implements AutoCloseable {
     }
 
     private <A> void inTurn(boolean forLease, String request, CompletableFuture<A> answer, Request<A> send) {
-        long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
-        CompletableFuture<A> sent = limited(options.timeout());
+        Duration limit = timeout.present();
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        CompletableFuture<A> sent = limited(limit);
         sent.whenComplete((value, failure) -> {
             if (failure == null) {
                 answer.complete(value);
             } else {
-                answer.completeExceptionally(explained(request, failure, options.timeout()));
+                answer.completeExceptionally(explained(request, failure, limit));
             }
         });
         slots.send(
@@ -108,7 +118,7 @@ final class Requests implements AutoCloseable {
     }
 
     private Duration openTimeout() {
-        return options.timeout().compareTo(OPEN_TIMEOUT_MIN) > 0 ? options.timeout() : OPEN_TIMEOUT_MIN;
+        return Collections.max(List.of(timeout.present(), OPEN_TIMEOUT_MIN));
     }
 
     private static <A> CompletableFuture<A> limited(Duration timeout) {

@@ -12,8 +12,11 @@ import java.util.regex.Pattern;
  * @param timeout after which a request fails; 100 ms to 60 s
  * @param pollPauseMin the shortest pause between two looks at a record that may change; 0 to 60 s. Half a TTL or less,
  *     or a dead leader is replaced later. Reads cost money
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
-public record S3Options(String bucket, String prefix, Duration timeout, Duration pollPauseMin) {
+public record S3Options(
+        String bucket, String prefix, Duration timeout, Duration pollPauseMin, boolean timeoutFollowsTtl) {
     /** What the keys of the objects begin with. */
     public static final String PREFIX_DEFAULT = "mandate";
 
@@ -42,6 +45,11 @@ public record S3Options(String bucket, String prefix, Duration timeout, Duration
         requireBetween("pause between polls", Duration.ZERO, pollPauseMin);
     }
 
+    /** With a fixed timeout. */
+    public S3Options(String bucket, String prefix, Duration timeout, Duration pollPauseMin) {
+        this(bucket, prefix, timeout, pollPauseMin, false);
+    }
+
     private static void requireBetween(String what, Duration min, Duration value) {
         if (value.compareTo(min) < 0 || value.compareTo(MAX) > 0) {
             throw new IllegalArgumentException("a " + what + " of " + value + " for S3 is not between " + min + " and "
@@ -51,22 +59,22 @@ public record S3Options(String bucket, String prefix, Duration timeout, Duration
 
     /** With the defaults, in a bucket that exists. */
     public static S3Options of(String bucket) {
-        return new S3Options(bucket, PREFIX_DEFAULT, TIMEOUT_DEFAULT, POLL_PAUSE_MIN_DEFAULT);
+        return new S3Options(bucket, PREFIX_DEFAULT, TIMEOUT_DEFAULT, POLL_PAUSE_MIN_DEFAULT, true);
     }
 
     /** With other objects. Elections with different prefixes have nothing to do with each other. */
     public S3Options withPrefix(String beginning) {
-        return new S3Options(bucket, beginning, timeout, pollPauseMin);
+        return new S3Options(bucket, beginning, timeout, pollPauseMin, timeoutFollowsTtl);
     }
 
-    /** With another time limit for a request. */
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public S3Options withTimeout(Duration limit) {
-        return new S3Options(bucket, prefix, limit, pollPauseMin);
+        return new S3Options(bucket, prefix, limit, pollPauseMin, false);
     }
 
     /** With another shortest pause between polls. */
     public S3Options withPollPauseMin(Duration pause) {
-        return new S3Options(bucket, prefix, timeout, pause);
+        return new S3Options(bucket, prefix, timeout, pause, timeoutFollowsTtl);
     }
 
     /** The name of the store in messages. */

@@ -1,6 +1,7 @@
 package io.mandate.store.s3;
 
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
@@ -28,7 +29,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
  * Records as objects of a bucket. A version is the ETag. S3 makes it of the content alone, so each object begins with a
  * random line: otherwise a record that gets an earlier content again would have its earlier version. Thread-safe.
  */
-final class S3Records implements CasStore {
+final class S3Records implements CasStore, RequestTimeout.Owner {
     private static final long TTL_MILLIS_MIN = 5_000;
 
     /**
@@ -46,7 +47,10 @@ final class S3Records implements CasStore {
     S3Records(AwsClient<S3AsyncClient> client, S3Options options) {
         this.options = options;
         this.requests = new AwsRequests<>(
-                "mandate-s3", client, new AwsFailures(options.store(), "S3", options.timeout(), this::remedy));
+                "mandate-s3",
+                client,
+                new AwsFailures(options.store(), "S3", options.timeout(), this::remedy),
+                options.timeoutFollowsTtl());
     }
 
     private String remedy(String code) {
@@ -60,6 +64,11 @@ final class S3Records implements CasStore {
             case "NotImplemented" -> "use another server: this one has no conditional writes";
             default -> "";
         };
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return requests.timeout();
     }
 
     @Override

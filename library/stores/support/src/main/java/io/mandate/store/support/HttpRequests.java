@@ -1,6 +1,7 @@
 package io.mandate.store.support;
 
 import io.mandate.election.store.RequestSlots;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -45,7 +46,7 @@ public final class HttpRequests implements AutoCloseable {
     private static final long IDLE_SECONDS = 10;
 
     private final String store;
-    private final Duration timeout;
+    private final RequestTimeout timeout;
     private final @Nullable SSLContext tls;
     private final Function<Throwable, String> remedy;
 
@@ -76,9 +77,19 @@ public final class HttpRequests implements AutoCloseable {
             Duration timeout,
             @Nullable SSLContext tls,
             Function<Throwable, String> remedy) {
-        if (timeout.compareTo(Duration.ZERO) <= 0) {
-            throw new IllegalArgumentException(
-                    "requests to " + store + " cannot have a timeout of " + timeout + ": choose one above zero");
+        this(store, threadName, RequestTimeout.fixed(timeout), tls, remedy);
+    }
+
+    /** With a timeout that may follow the TTL. */
+    public HttpRequests(
+            String store,
+            String threadName,
+            RequestTimeout timeout,
+            @Nullable SSLContext tls,
+            Function<Throwable, String> remedy) {
+        if (timeout.least().compareTo(Duration.ZERO) <= 0) {
+            throw new IllegalArgumentException("requests to " + store + " cannot have a timeout of " + timeout.least()
+                    + ": choose one above zero");
         }
         this.store = store;
         this.timeout = timeout;
@@ -154,7 +165,7 @@ public final class HttpRequests implements AutoCloseable {
      */
     public CompletableFuture<HttpResponse<String>> ask(boolean forLease, Supplier<HttpRequest> request) {
         CompletableFuture<HttpResponse<String>> answer = new CompletableFuture<>();
-        long timeoutNanos = timeout.toNanos();
+        long timeoutNanos = timeout.present().toNanos();
         long endNanos = System.nanoTime() + timeoutNanos;
         slots.send(
                 forLease,
@@ -244,8 +255,8 @@ public final class HttpRequests implements AutoCloseable {
 
     private StoreException failed(Throwable cause) {
         return cause instanceof TimeoutException
-                ? new StoreException(
-                        store + " has not answered within " + timeout.toMillis() + " ms: " + remedy.apply(cause))
+                ? new StoreException(store + " has not answered within "
+                        + timeout.present().toMillis() + " ms: " + remedy.apply(cause))
                 : new StoreException(store + " cannot be reached (" + cause + "): " + remedy.apply(cause), cause);
     }
 

@@ -4,6 +4,7 @@ import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.RequestSlots;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -48,6 +50,8 @@ final class Connection implements AutoCloseable {
 
     /** ZooKeeper's client tries each server for its share of the session timeout. */
     private static final int SESSION_TIMEOUTS = 3;
+    /** After so many lost connections in a row, the whole ensemble is taken to be slow. */
+    private static final int LOSSES_WHEN_SLOW = 3;
 
     /** The pauses before a new connection. */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(50), Duration.ofMillis(800));
@@ -96,7 +100,7 @@ final class Connection implements AutoCloseable {
 
         Link(List<String> logins) throws IOException {
             this.logins = logins;
-            client = new ZooKeeper(options.addresses(), SESSION_TIMEOUTS * timeoutMillis, this, false, config);
+            client = new ZooKeeper(options.addresses(), sessionMillis(), this, false, config);
             logins.forEach(login -> client.addAuthInfo("digest", login.getBytes(StandardCharsets.UTF_8)));
         }
 
@@ -112,7 +116,7 @@ final class Connection implements AutoCloseable {
         /** Waits for a server, or for ZooKeeper's attempt to reach one. */
         void close() {
             try {
-                client.close(timeoutMillis);
+                client.close(leastMillis);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }
@@ -123,7 +127,12 @@ final class Connection implements AutoCloseable {
     private final ZooKeeperOptions options;
     private final ZKClientConfig config;
     private final Consumer<ZooKeeper> begun;
-    private final int timeoutMillis;
+    private final RequestTimeout timeout;
+    /** What the options say. */
+    private final int leastMillis;
+    /** Connections that were lost since an answer came within that time. */
+    private final AtomicInteger losses = new AtomicInteger();
+
     private final RequestSlots slots;
     private final Digests digests;
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -148,13 +157,26 @@ final class Connection implements AutoCloseable {
         this.options = options;
         this.config = config;
         this.begun = begun;
-        this.timeoutMillis = (int) options.timeout().toMillis();
-        this.slots = new RequestSlots(store, UNDER_WAY_MAX, options.timeout());
+        this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
+        this.leastMillis = (int) options.timeout().toMillis();
+        this.slots = new RequestSlots(store, UNDER_WAY_MAX, timeout);
         this.digests = new Digests(options);
         start(this::open);
         if (digests.mayChange()) {
             start(this::followDigests);
         }
+    }
+
+    RequestTimeout timeout() {
+        return timeout;
+    }
+
+    /** A short session leaves a frozen server soon, and a long one lets slow servers answer. */
+    private int sessionMillis() {
+        return SESSION_TIMEOUTS
+                * (losses.get() < LOSSES_WHEN_SLOW
+                        ? leastMillis
+                        : (int) timeout.present().toMillis());
     }
 
     private static Thread start(Runnable task) {
@@ -167,9 +189,16 @@ final class Connection implements AutoCloseable {
     /** Sends a request, now or when there is a connection. The answer fails after the timeout. */
     <A> CompletableFuture<A> ask(boolean forLease, Function<ZooKeeper, CompletionStage<A>> question) {
         Request<A> request = new Request<>(question);
+        long timeoutMillis = timeout.present().toMillis();
+        long askedNanos = System.nanoTime();
+        request.answer.thenRun(() -> {
+            if (System.nanoTime() - askedNanos < timeout.least().toNanos()) {
+                losses.set(0);
+            }
+        });
         slots.send(forLease, request.answer, () -> send(request));
         return request.answer.orTimeout(timeoutMillis, TimeUnit.MILLISECONDS).exceptionally(failure -> {
-            throw failure instanceof TimeoutException ? late(request) : new CompletionException(failure);
+            throw failure instanceof TimeoutException ? late(request, timeoutMillis) : new CompletionException(failure);
         });
     }
 
@@ -190,7 +219,7 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    private StoreException late(Request<?> request) {
+    private StoreException late(Request<?> request, long timeoutMillis) {
         Link over = request.sentOver;
         if (over == null) {
             synchronized (this) {
@@ -259,13 +288,13 @@ final class Connection implements AutoCloseable {
     /** Servers bound the session timeout, and the client gives a silent one two thirds of it. */
     private synchronized void tellIfTimeoutIsShortened(ZooKeeper client) {
         long silenceMillisMax = client.getSessionTimeout() * 2L / 3;
-        if (silenceMillisMax < timeoutMillis && !shortenedTimeoutTold) {
+        if (silenceMillisMax < leastMillis && !shortenedTimeoutTold) {
             shortenedTimeoutTold = true;
             LOG.warn(
                     "timeout-shortened store=\"{}\" asked-ms={} granted-ms={} remedy=\"choose that timeout, or raise"
                             + " maxSessionTimeout of the servers\"",
                     LogText.escaped(store),
-                    timeoutMillis,
+                    leastMillis,
                     silenceMillisMax);
         }
     }
@@ -300,6 +329,7 @@ final class Connection implements AutoCloseable {
             if (connected && System.nanoTime() - broken.connectedNanos > SUCCESS_NANOS) {
                 failures = 0;
             }
+            losses.incrementAndGet();
             link = null;
             connected = false;
             problem = state == KeeperState.AuthFailed ? " (the last one refused the login of this client)" : "";
@@ -338,7 +368,7 @@ final class Connection implements AutoCloseable {
             return;
         }
         try {
-            start(last::close).join(timeoutMillis);
+            start(last::close).join(leastMillis);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

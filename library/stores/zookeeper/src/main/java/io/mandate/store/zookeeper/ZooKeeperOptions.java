@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *     otherwise everybody may
  * @param clientProperties settings of ZooKeeper's client, as for TLS; they come before system properties
  * @param digestFile takes the place of {@code digest}, see {@link #withDigestFile}; null for none
+ * @param timeoutFollowsTtl whether a request may take a third of the TTL if that is longer; true unless the timeout was
+ *     chosen
  */
 public record ZooKeeperOptions(
         String servers,
@@ -32,7 +34,8 @@ public record ZooKeeperOptions(
         String digest,
         boolean creatorOnly,
         Map<String, String> clientProperties,
-        @Nullable Path digestFile) {
+        @Nullable Path digestFile,
+        boolean timeoutFollowsTtl) {
     /** The path of the records. */
     public static final String ROOT_DEFAULT = "/mandate";
 
@@ -56,6 +59,18 @@ public record ZooKeeperOptions(
             throw new IllegalArgumentException("the digest has no user before a colon: give it as user:password");
         }
         clientProperties = Map.copyOf(clientProperties);
+    }
+
+    /** With a fixed timeout. */
+    public ZooKeeperOptions(
+            String servers,
+            String root,
+            Duration timeout,
+            String digest,
+            boolean creatorOnly,
+            Map<String, String> clientProperties,
+            @Nullable Path digestFile) {
+        this(servers, root, timeout, digest, creatorOnly, clientProperties, digestFile, false);
     }
 
     /** Without a file of digests. */
@@ -105,17 +120,18 @@ public record ZooKeeperOptions(
 
     /** With the defaults: below {@value #ROOT_DEFAULT}, in one second, without authentication, open to everybody. */
     public static ZooKeeperOptions of(String servers) {
-        return new ZooKeeperOptions(servers, ROOT_DEFAULT, TIMEOUT_DEFAULT, "", false, Map.of());
+        return new ZooKeeperOptions(servers, ROOT_DEFAULT, TIMEOUT_DEFAULT, "", false, Map.of(), null, true);
     }
 
     /** Below another path. Elections below different roots have nothing to do with each other. */
     public ZooKeeperOptions withRoot(String path) {
-        return new ZooKeeperOptions(servers, path, timeout, digest, creatorOnly, clientProperties, digestFile);
+        return new ZooKeeperOptions(
+                servers, path, timeout, digest, creatorOnly, clientProperties, digestFile, timeoutFollowsTtl);
     }
 
-    /** With another timeout of requests. */
+    /** With a fixed timeout of requests, whatever the TTL is. */
     public ZooKeeperOptions withTimeout(Duration limit) {
-        return new ZooKeeperOptions(servers, root, limit, digest, creatorOnly, clientProperties, digestFile);
+        return new ZooKeeperOptions(servers, root, limit, digest, creatorOnly, clientProperties, digestFile, false);
     }
 
     /**
@@ -124,7 +140,8 @@ public record ZooKeeperOptions(
      * @param userAndPassword with a colon between them
      */
     public ZooKeeperOptions withDigest(String userAndPassword) {
-        return new ZooKeeperOptions(servers, root, timeout, userAndPassword, true, clientProperties, null);
+        return new ZooKeeperOptions(
+                servers, root, timeout, userAndPassword, true, clientProperties, null, timeoutFollowsTtl);
     }
 
     /**
@@ -134,7 +151,8 @@ public record ZooKeeperOptions(
      * @param file has 1 to 8 lines of the form {@code user:password}
      */
     public ZooKeeperOptions withDigestFile(Path file) {
-        return new ZooKeeperOptions(servers, root, timeout, "", true, clientProperties, Objects.requireNonNull(file));
+        return new ZooKeeperOptions(
+                servers, root, timeout, "", true, clientProperties, Objects.requireNonNull(file), timeoutFollowsTtl);
     }
 
     /**
@@ -142,14 +160,16 @@ public record ZooKeeperOptions(
      * certificate.
      */
     public ZooKeeperOptions withCreatorOnly() {
-        return new ZooKeeperOptions(servers, root, timeout, digest, true, clientProperties, digestFile);
+        return new ZooKeeperOptions(
+                servers, root, timeout, digest, true, clientProperties, digestFile, timeoutFollowsTtl);
     }
 
     /** With one more setting of ZooKeeper's client, such as {@code "zookeeper.ssl.trustStore.location"}. */
     public ZooKeeperOptions withClientProperty(String name, String value) {
         Map<String, String> properties = new HashMap<>(clientProperties);
         properties.put(name, value);
-        return new ZooKeeperOptions(servers, root, timeout, digest, creatorOnly, properties, digestFile);
+        return new ZooKeeperOptions(
+                servers, root, timeout, digest, creatorOnly, properties, digestFile, timeoutFollowsTtl);
     }
 
     /** The servers without a path. */

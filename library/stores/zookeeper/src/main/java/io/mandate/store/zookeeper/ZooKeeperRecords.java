@@ -1,6 +1,7 @@
 package io.mandate.store.zookeeper;
 
 import io.mandate.election.store.RequestLimits;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasGuarantees;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * {@code sync} is not enough (ZooKeeper Internals, "Consistency Guarantees"): a leader answers it from its own copy,
  * even if a follower has applied more, or if it has been replaced (ZOOKEEPER-1675).
  */
-final class ZooKeeperRecords implements CasStore {
+final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
     /** From this length on, a lost connection may be due to the length. */
     private static final int LONG_RECORD_BYTES = 65_536;
 
@@ -58,6 +59,11 @@ final class ZooKeeperRecords implements CasStore {
         this.failures = new Failures(guarantees.store(), root);
         this.connection = new Connection(
                 guarantees.store(), options, options.clientConfig(guarantees.recordBytesMax()), watches::begin);
+    }
+
+    @Override
+    public RequestTimeout requestTimeout() {
+        return connection.timeout();
     }
 
     @Override

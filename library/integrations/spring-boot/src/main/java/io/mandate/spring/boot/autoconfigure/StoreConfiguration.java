@@ -2,6 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Stores;
 import io.mandate.election.store.records.EmulatedLeases;
@@ -51,6 +52,11 @@ class StoreConfiguration {
         }
         try {
             LeaseStore store = open(properties, dataSources, environment, beans);
+            if (!Binder.get(environment)
+                    .bind("mandate.store.timeout", String.class)
+                    .isBound()) {
+                RequestTimeout.followTtl(store);
+            }
             for (String dataSource : beans.getBeanNamesForType(DataSource.class, false, false)) {
                 beans.registerDependentBean(dataSource, "mandateStore"); // so that it is closed later
             }

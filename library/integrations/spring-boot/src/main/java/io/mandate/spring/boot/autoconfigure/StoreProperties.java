@@ -14,7 +14,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param url Address of the store, as 'etcd://host:2379' or 'kubernetes:'. Without one, the application's DataSource is
  *     the store.
- * @param timeout Time limit of one request.
+ * @param timeout Time limit of one request. Unless it is set, a request may take a third of the TTL if that is longer.
  * @param jdbc The store on the application's DataSource, or at a JDBC URL.
  * @param embedded A node of Mandate within the application.
  * @param mongodb The store on the application's MongoClient.
