@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
+import io.mandate.election.internal.store.Lanes;
+import io.mandate.election.store.CasResult;
 import io.mandate.testkit.InMemoryCasStore;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;
@@ -14,6 +16,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -101,5 +104,20 @@ class TimingTest {
 
         assertThat(leads.get(0).join().term().remaining()).isPositive();
         assertThat(leads.get(1)).isNotDone();
+    }
+
+    /** A write of a key takes a read and a write, and the first one follows the three requests of the probe. */
+    @Test
+    void theFirstSlowWriteOfAKeyIsWaitedFor() {
+        latencyNanos = 600_000_000;
+        VirtualScheduler process = new VirtualScheduler(time, "process");
+        Lanes lanes =
+                new Lanes(process.emulatedLeases(records.connect(), 0.01, 0), process, 10_000, new SplittableRandom(0));
+
+        CompletableFuture<CasResult> written =
+                lanes.campaigns().compareAndSet("e/k", 0, "v", 0).toCompletableFuture();
+        time.runFor(Duration.ofSeconds(10));
+
+        assertThat(written).isCompletedWithValueMatching(CasResult.Written.class::isInstance);
     }
 }

@@ -34,9 +34,9 @@ final class Lane {
     /** A batch times out after this many times the last latency, so that a slow store is not taken for a dead one. */
     private static final int TIMEOUT_LATENCIES = 4;
 
-    private static final long TIMEOUT_NANOS_MAX = 30_000_000_000L;
+    static final long TIMEOUT_NANOS_MAX = 30_000_000_000L;
     private static final long PAUSE_NANOS_MIN = 20_000_000;
-    private static final long PAUSE_NANOS_MAX = PAUSE_NANOS_MIN << 10;
+    private static final long PAUSE_NANOS_MAX = 500_000_000;
 
     private final LeaseStore store;
     private final Scheduler loop;

@@ -6,6 +6,7 @@ import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.time.Seldom;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreGuarantees;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,8 @@ public final class Lanes {
     private static final int YIELDING_PART = 8;
 
     private static final long TIMEOUT_NANOS_MIN = 100_000_000;
-    private static final long TIMEOUT_NANOS_MAX = 2_000_000_000;
+    /** What a request has at least, unless the TTL is shorter. */
+    private static final long TIMEOUT_NANOS_LOW = 2_000_000_000;
 
     /** Requests that wait for a TTL, and at least so long, are worth a warning. */
     private static final long OVERLOAD_NANOS_MIN = 2_000_000_000;
@@ -46,7 +48,10 @@ public final class Lanes {
         this.store = CheckedStore.of(adapter);
         this.ttlNanos = ttlMillis * 1_000_000;
         long queueNanos = Math.min(QUEUE_NANOS_MAX, ttlNanos / 8);
-        long timeoutNanos = Math.max(TIMEOUT_NANOS_MIN, Math.min(TIMEOUT_NANOS_MAX, ttlNanos));
+        // An adapter may take a third of the TTL, and emulated leases ask theirs up to three times in a row.
+        boolean emulated = store.guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER;
+        long timeoutNanos = Math.max(TIMEOUT_NANOS_MIN, Math.min(TIMEOUT_NANOS_LOW, ttlNanos));
+        timeoutNanos = Math.max(timeoutNanos, Math.min(Lane.TIMEOUT_NANOS_MAX, emulated ? ttlNanos : ttlNanos / 3));
         Latency latency = new Latency();
         Limits first = new Limits(WINDOW_INITIAL, WINDOW_INITIAL, WINDOW_MAX, queueNanos, ttlNanos / 3);
         // Polls come all the time, so what their window has learnt is never old.
