@@ -134,7 +134,11 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
 
     @Override
     public LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
-        KeptConnection connection = new KeptConnection(direct, ttlMillis, listener);
+        KeptConnection connection = new KeptConnection(
+                direct,
+                key -> requests.ask(timeout.present(), own -> KeptConnection.isLocked(own, key)),
+                ttlMillis,
+                listener);
         kept.add(connection);
         if (!closed) {
             connection.start();

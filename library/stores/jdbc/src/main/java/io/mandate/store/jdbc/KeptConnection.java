@@ -1,6 +1,7 @@
 package io.mandate.store.jdbc;
 
 import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.records.CasStore;
 import java.security.SecureRandom;
@@ -8,8 +9,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +22,9 @@ import java.util.stream.Collectors;
  *
  * <p>A restart and a failover free all locks too. So the name of a connection has the server's incarnation beside the
  * key, and a free lock counts only on that incarnation.
+ *
+ * <p>A lock belongs to one database of one server. So the connection is announced only when the store's own
+ * connections, with which other clients look too, see its lock. Otherwise a living holder would seem to have gone.
  */
 final class KeptConnection implements LeaseBinding {
     /** After the crash of one backend the postmaster stays, and begins anew with empty locks and statistics. */
@@ -52,13 +59,20 @@ final class KeptConnection implements LeaseBinding {
     private final Connections connections;
     private final Transactions transactions = new Transactions();
     private final int silenceMillis;
+    private final LongFunction<CompletableFuture<Boolean>> isSeenByStore;
     private final CasStore.ConnectionListener listener;
     private final CountDownLatch closed = new CountDownLatch(1);
     /** Only the thread uses it. */
     private int triesSinceOpened;
 
-    KeptConnection(Connections connections, long ttlMillis, CasStore.ConnectionListener listener) {
+    /** @param isSeenByStore asks {@link #isLocked} on a connection of the store */
+    KeptConnection(
+            Connections connections,
+            LongFunction<CompletableFuture<Boolean>> isSeenByStore,
+            long ttlMillis,
+            CasStore.ConnectionListener listener) {
         this.connections = connections;
+        this.isSeenByStore = isSeenByStore;
         this.silenceMillis = (int) Math.min(Integer.MAX_VALUE, 2 * ttlMillis);
         this.listener = listener;
     }
@@ -68,6 +82,12 @@ final class KeptConnection implements LeaseBinding {
         return Queries.rows(connection, CLOSED, String.join(" ", names)).stream()
                 .map(row -> row.get(0))
                 .collect(Collectors.toSet());
+    }
+
+    /** Whether another session of the connection's database has the lock with this key. */
+    static boolean isLocked(Connection connection, long key) throws SQLException {
+        return !Queries.rows(connection, "SELECT 1 WHERE NOT pg_try_advisory_xact_lock_shared(" + key + ")")
+                .isEmpty();
     }
 
     void start() {
@@ -127,6 +147,7 @@ final class KeptConnection implements LeaseBinding {
                 // An administrator who resets the statistics changes the name.
                 String name = key + "@" + incarnation(connection);
                 if (!name.equals(named)) {
+                    requireSeenByStore(key);
                     named = name;
                     triesSinceOpened = 0;
                     listener.opened(name);
@@ -140,6 +161,18 @@ final class KeptConnection implements LeaseBinding {
             if (!named.isEmpty()) {
                 listener.lost();
             }
+        }
+    }
+
+    /** It is tried again, because the two addresses may follow a failover one after the other. */
+    private void requireSeenByStore(long key) throws SQLException {
+        try {
+            if (!isSeenByStore.apply(key).join()) {
+                throw new SQLException(
+                        "the data source for notifications leads to another database or server than the store's: give both the same one");
+            }
+        } catch (CompletionException unanswered) {
+            throw new SQLException(Causes.unwrap(unanswered).getMessage(), unanswered);
         }
     }
 

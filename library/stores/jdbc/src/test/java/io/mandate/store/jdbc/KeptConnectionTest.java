@@ -119,6 +119,20 @@ class KeptConnectionTest implements CasStore.ConnectionListener {
         }
     }
 
+    /** Other clients would get its lock at once, and end the lease of a living holder. */
+    @Test
+    @Tag("servers")
+    void aConnectionToAnotherDatabaseThanTheStoresIsNotAnnounced() throws Exception {
+        String url = Server.POSTGRESQL.url();
+        Server.execute(url, "CREATE DATABASE elsewhere");
+        JdbcOptions options = OPTIONS.notifications(Server.at(url.replace("/postgres?", "/elsewhere?")));
+        try (JdbcRecords records = JdbcStore.records(Server.at(url), options)) {
+            records.keepConnection(TTL_MILLIS, this);
+
+            assertThat(events.take()).contains("another database or server");
+        }
+    }
+
     @Test
     void onAnotherDatabaseItSaysWhy() throws Exception {
         try (JdbcRecords records = open(Server.H2.url())) {
