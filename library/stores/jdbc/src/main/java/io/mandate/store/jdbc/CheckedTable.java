@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
  * failure and after some seconds: the server behind an address changes, and so do its settings. Thread-safe.
  *
  * <p>Where commits wait for a replica, a row can be read that no replica has: before the wait (AFTER_COMMIT), or after
- * it was cancelled. A candidate whose write timed out would find its key, and lead with a token that a failover loses.
- * So a read of keys that are not known to be replicated is followed by a write, the barrier. Replicas get commits in
- * order, so once that is acknowledged they have all that was read.
+ * it was cancelled. A candidate whose write timed out would find its key, and lead with a token that a failover loses;
+ * a leader would run a slot whose claim it loses. So a read of keys that are not known to be replicated is followed by
+ * a write, the barrier. Replicas get commits in order, so once that is acknowledged they have all that was read.
  */
 final class CheckedTable {
     /** A check is due after half of this. A request that finds none made waits for its own. */
     static final long KNOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
 
+    /** What the names of barriers begin with. */
+    static final String BARRIERS = "barrier/";
     /** Barriers of many processes would wait for one another on a single row. */
     private static final int BARRIER_ROWS = 64;
 
@@ -63,18 +65,23 @@ final class CheckedTable {
     List<VersionedRecord> read(Connection connection, List<String> names, Duration limit) throws SQLException {
         return use(connection, limit, (table, session) -> {
             List<VersionedRecord> found = table.read(connection, names);
-            if (session.waitsForReplica() && !areReplicated(names, found)) {
+            if (!areReplicated(names, found)) {
                 long startNanos = clock.getAsLong();
-                try {
-                    writeBarrier(connection, table);
-                } catch (StoreException failure) {
-                    if (failure.getCause() instanceof SQLException refusal && SqlFailures.isOfDefinition(refusal)) {
-                        // A user who may only read has no key to lead with.
-                        return found;
+                if (session.waitsForReplica()) {
+                    try {
+                        writeBarrier(
+                                connection,
+                                table,
+                                RecordVersion.parse(found.get(0).version()).timeline());
+                    } catch (StoreException failure) {
+                        if (failure.getCause() instanceof SQLException refusal && SqlFailures.isOfDefinition(refusal)) {
+                            // A user who may only read has no key to lead with.
+                            return found;
+                        }
+                        throw failure;
                     }
-                    throw failure;
+                    session.confirmWrite();
                 }
-                session.confirmWrite();
                 for (int i = 0; i < names.size() && isInTime(startNanos, limit); i++) {
                     replicated.put(names.get(i), found.get(i).version());
                 }
@@ -83,7 +90,10 @@ final class CheckedTable {
         });
     }
 
-    /** Leases do not matter: they hold no token, and their holders count only on renewals that were acknowledged. */
+    /**
+     * Leases do not matter: a holder counts only on acknowledged renewals, so its term is over when an observer ends
+     * its lease, whether or not that write survives.
+     */
     private boolean areReplicated(List<String> names, List<VersionedRecord> found) {
         for (int i = 0; i < names.size(); i++) {
             VersionedRecord record = found.get(i);
@@ -96,10 +106,15 @@ final class CheckedTable {
         return true;
     }
 
-    private void writeBarrier(Connection connection, RecordTable table) throws SQLException {
+    private void writeBarrier(Connection connection, RecordTable table, String timeline) throws SQLException {
         for (int tries = 0; tries < BARRIER_TRIES_MAX; tries++) {
-            String name = "barrier/" + ThreadLocalRandom.current().nextInt(BARRIER_ROWS);
+            String name = BARRIERS + ThreadLocalRandom.current().nextInt(BARRIER_ROWS);
             String version = table.read(connection, List.of(name)).get(0).version();
+            // Behind a pooler, two statements on one connection may reach two servers.
+            if (!RecordVersion.parse(version).timeline().equals(timeline)) {
+                throw new StoreException(
+                        "the database of table " + options.table() + " has failed over during a read: ask again");
+            }
             if (table.write(connection, name, version, "barrier", "whether a replica has what was read")
                     .isPresent()) {
                 return;
@@ -118,7 +133,7 @@ final class CheckedTable {
             Optional<String> written = table.write(connection, name, expectedVersion, content, summary);
             if (written.isPresent()) {
                 session.confirmWrite();
-                if (session.waitsForReplica() && !CasStore.isLease(name) && isInTime(startNanos, limit)) {
+                if (!CasStore.isLease(name) && isInTime(startNanos, limit)) {
                     replicated.put(name, written.get());
                 }
             }

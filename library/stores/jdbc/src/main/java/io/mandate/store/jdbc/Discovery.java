@@ -74,7 +74,8 @@ final class Discovery {
         if (!role.equals("PRIMARY")) {
             throw UnsuitableServerException.standby(table(), " (DATABASE_ROLE is " + role + ")");
         }
-        return Safeguards.Session.PLAIN;
+        // Other sessions can read a commit before its redo is written, here or on a standby.
+        return () -> true;
     }
 
     /** Follower reads are some seconds old, and a read-only session may be one on a standby cluster. */

@@ -70,11 +70,13 @@ final class Notifications {
     }
 
     /**
-     * What is added to the statement that writes a record. The statement then returns a row if it has written. Leases
-     * change most often and nobody watches them, and commits that notify wait for one another.
+     * What is added to the statement that writes a record. The statement then returns a row if it has written. Nobody
+     * watches leases and barriers, and commits that notify wait for one another.
      */
     static String clause(String record) {
-        return CasStore.isLease(record) ? "" : " RETURNING pg_notify('" + CHANNEL + "', name)";
+        return CasStore.isLease(record) || record.startsWith(CheckedTable.BARRIERS)
+                ? ""
+                : " RETURNING pg_notify('" + CHANNEL + "', name)";
     }
 
     /** Begins to listen if that has not begun, and returns whether it works already. */

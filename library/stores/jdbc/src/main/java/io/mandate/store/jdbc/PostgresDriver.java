@@ -3,6 +3,8 @@ package io.mandate.store.jdbc;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -35,6 +37,32 @@ final class PostgresDriver {
             return atLogin.toString().equals(Queries.text(connection, "SELECT pg_backend_pid()"));
         } catch (ReflectiveOperationException failure) {
             throw failed("process id", failure);
+        }
+    }
+
+    /**
+     * Fails if somebody has cancelled the statement while its commit waited for a synchronous standby. PostgreSQL
+     * reports success then, with a warning that has no SQLState of its own and is in the server's language.
+     */
+    static void requireReplicated(Statement statement) throws SQLException {
+        for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+            if (routine(warning).equals("SyncRepWaitForLSN")) {
+                throw new SQLException(
+                        "a write may not be on a synchronous standby (" + warning.getMessage()
+                                + "): see whether one is connected",
+                        warning);
+            }
+        }
+    }
+
+    /** The function of the server that has sent a warning; empty if the driver does not tell. */
+    private static String routine(SQLWarning warning) {
+        try {
+            Object message =
+                    warning.getClass().getMethod("getServerErrorMessage").invoke(warning);
+            return String.valueOf(message.getClass().getMethod("getRoutine").invoke(message));
+        } catch (ReflectiveOperationException notOfTheServer) {
+            return "";
         }
     }
 

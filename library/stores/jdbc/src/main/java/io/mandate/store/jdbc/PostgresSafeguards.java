@@ -20,12 +20,14 @@ final class PostgresSafeguards {
     private static final String REPLICATED_COMMIT =
             "CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END";
 
+    private static final String STANDBYS = "SELECT current_setting('synchronous_standby_names')";
+
     private PostgresSafeguards() {}
 
     static Discovery.Found discover(Connection connection, Discovery discovery) throws SQLException {
         String table = discovery.table();
         String timeline = onPrimary(discovery.isDeclaredSynchronous() ? REPLICATED_COMMIT : LOCAL_COMMIT, TIMELINE);
-        Safeguards safeguards = any -> Safeguards.Session.PLAIN;
+        Safeguards safeguards = PostgresSafeguards::begin;
         if (!evaluates(connection, table, timeline)) {
             discovery.requireNoLoss(Dialect.POSTGRESQL, "PostgreSQL");
             timeline = onPrimary(REPLICATED_COMMIT, "''");
@@ -63,8 +65,7 @@ final class PostgresSafeguards {
 
     /** Then only synchronous standbys keep a failover from repeating tokens. */
     private static Safeguards withoutTimeline(Connection connection, Discovery discovery) throws SQLException {
-        String standbys = "SELECT current_setting('synchronous_standby_names')";
-        Optional<String> names = ask(connection, standbys);
+        Optional<String> names = ask(connection, STANDBYS);
         if (names.isEmpty()) {
             return any -> Safeguards.Session.PLAIN;
         }
@@ -77,10 +78,12 @@ final class PostgresSafeguards {
                     "name those that may be promoted, or let the user call pg_current_wal_lsn, pg_walfile_name and"
                             + " pg_control_system");
         }
-        return used -> {
-            boolean synchronous = !Queries.text(used, standbys).isEmpty();
-            return () -> synchronous;
-        };
+        return PostgresSafeguards::begin;
+    }
+
+    /** Timelines keep tokens from repeating, but not the claim of a job's slot from being lost. */
+    private static Safeguards.Session begin(Connection connection) {
+        return () -> !Queries.text(connection, STANDBYS).isEmpty();
     }
 
     /** Empty if the server cannot tell, or does not tell this user. */

@@ -83,7 +83,11 @@ final class RecordTable {
                 if (sql.writesNameTimeline()) {
                     statement.setString(place, expected.timeline());
                 }
-                return hasWritten(statement, name);
+                boolean changed = hasWritten(statement, name);
+                if (sql.dialect() == Dialect.POSTGRESQL) {
+                    PostgresDriver.requireReplicated(statement);
+                }
+                return changed;
             } catch (SQLException failure) {
                 if (creates && SqlFailures.isDuplicate(failure)) {
                     return false;

@@ -18,7 +18,7 @@ interface Safeguards {
         Session PLAIN = () -> false;
 
         /** Whether a commit is only safe from a failover once a replica has it, which may be after others read it. */
-        boolean waitsForReplica();
+        boolean waitsForReplica() throws SQLException;
 
         /** Fails if the write that has just been acknowledged may be lost all the same. */
         default void confirmWrite() throws SQLException {}

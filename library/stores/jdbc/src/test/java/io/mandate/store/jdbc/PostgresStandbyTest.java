@@ -8,6 +8,8 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Watch;
 import io.mandate.fixtures.PostgresReplicas;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +111,48 @@ class PostgresStandbyTest {
                 return PostgresReplicas.count(servers.primary(), "pg_stat_activity WHERE wait_event = 'SyncRep'") > 0;
             });
         }
+    }
+
+    /** A cancelled wait for the standby leaves a commit that all can read, and that a failover loses. */
+    @Test
+    void whatASynchronousStandbyLacksIsNeitherAcknowledgedNorRead() throws Exception {
+        JdbcOptions declared = OPTIONS.replication(Replication.SYNCHRONOUS);
+        DataSource present = Fake.source(() -> servers.primary().getConnection());
+        try (JdbcRecords writer = JdbcStore.records(present, declared);
+                JdbcRecords other = JdbcStore.records(present, declared)) {
+            PostgresReplicas.execute(
+                    servers.primary(), "ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()");
+            eventually(
+                    "the standby is synchronous",
+                    () -> PostgresReplicas.count(servers.primary(), "pg_stat_replication WHERE sync_state = 'sync'")
+                            == 1);
+            String version = Answers.write(writer, "keys/1", "replicated");
+            assertThat(Answers.get(other.read("keys/1")).content()).isEqualTo("replicated");
+            servers.cutOffStandby();
+
+            CompletableFuture<Optional<String>> claim = writer.compareAndSet("keys/1", version, "claimed", "");
+            assertThat(failureWhenCancelled(claim)).contains("may not be on a synchronous standby");
+            assertThat(PostgresReplicas.count(servers.primary(), "mandate WHERE content = 'claimed'"))
+                    .isOne();
+            assertThat(failureWhenCancelled(writer.read("keys/1"))).contains("synchronous standby");
+            assertThat(failureWhenCancelled(other.read("keys/1"))).contains("synchronous standby");
+            try (JdbcRecords impatient = JdbcStore.records(present, declared.timeout(Duration.ofSeconds(1)))) {
+                assertThat(Answers.failureOf(impatient.read("keys/1"))).contains("1000 ms");
+            }
+
+            servers.failOver();
+            assertThat(Answers.get(other.read("keys/1")).content()).isEqualTo("replicated");
+        }
+    }
+
+    private String failureWhenCancelled(CompletableFuture<?> request) throws Exception {
+        eventually("the request has ended", () -> {
+            PostgresReplicas.execute(
+                    servers.primary(),
+                    "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+            return request.isDone();
+        });
+        return Answers.failureOf(request);
     }
 
     private static DataSource asApp(DataSource dataSource) {

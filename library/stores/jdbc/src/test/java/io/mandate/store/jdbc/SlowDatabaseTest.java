@@ -21,7 +21,7 @@ class SlowDatabaseTest {
                 "CREATE SCHEMA " + schema,
                 Dialect.POSTGRESQL.tableDefinition("mandate"),
                 "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql"
- + " AS 'BEGIN PERFORM pg_sleep(1.1); RETURN NEW; END'",
+                        + " AS 'BEGIN PERFORM pg_sleep(1.1); RETURN NEW; END'",
                 "CREATE TRIGGER slow BEFORE INSERT OR UPDATE ON mandate FOR EACH ROW WHEN (NEW.name NOT LIKE 'probe/%')"
                         + " EXECUTE FUNCTION slow()");
         return url;
