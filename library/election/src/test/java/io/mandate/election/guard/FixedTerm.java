@@ -4,9 +4,11 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 public final class FixedTerm implements TermState {
     private final String election;
     private final long token;
+    private final TermOrigin origin;
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
 
     public static Term of(long token) {
@@ -23,7 +26,13 @@ public final class FixedTerm implements TermState {
     }
 
     public static Term of(String election, long token) {
-        return TermAccess.of(new FixedTerm(election, token));
+        return TermAccess.of(new FixedTerm(election, token, TermOrigin.none(token)));
+    }
+
+    /** A term of a counter whose tokens begin at 1. Its {@code number} tells it from others with the same token. */
+    public static Term ofCounter(int counter, long token, long number) {
+        TermOrigin origin = new TermOrigin(token, TermOrigin.writer(counter, number), 1, List.of());
+        return TermAccess.of(new FixedTerm("billing", token, origin));
     }
 
     /** Ends a term that {@link #of} made. */
@@ -31,9 +40,15 @@ public final class FixedTerm implements TermState {
         ((FixedTerm) TermAccess.stateOf(term)).ended.complete(why);
     }
 
-    private FixedTerm(String election, long token) {
+    private FixedTerm(String election, long token, TermOrigin origin) {
         this.election = election;
         this.token = token;
+        this.origin = origin;
+    }
+
+    @Override
+    public TermOrigin origin() {
+        return origin;
     }
 
     @Override

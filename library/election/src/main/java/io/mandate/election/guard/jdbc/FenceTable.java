@@ -1,7 +1,12 @@
 package io.mandate.election.guard.jdbc;
 
+import static io.mandate.election.guard.jdbc.FenceVersion.LOW;
+import static io.mandate.election.guard.jdbc.FenceVersion.MARKED;
+import static io.mandate.election.guard.jdbc.FenceVersion.STAMP;
+
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.TermAccess;
 import io.mandate.election.spi.jdbc.RowCount;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -10,39 +15,44 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The largest token of each resource.
+ * The {@link Fence} of each resource.
  *
- * <p>The comparison is part of the UPDATE, which sees the row as last committed, or fails with a serialization failure
- * if its snapshot is older. A SELECT before it would be answered from the snapshot, and admit a stale writer (Yuzu
- * #4015). The row stays locked until the transaction ends, so that no larger token can come between the comparison and
- * the work's writes.
+ * <p>The comparison is part of an UPDATE, which sees the row as last committed, or fails with a serialization failure
+ * if its snapshot is older. A SELECT alone would be answered from the snapshot, and admit a stale writer (Yuzu #4015).
+ * One UPDATE suffices if the row is the term's already. Otherwise {@link Fence#admit} judges the row, and a second
+ * UPDATE replaces it if it is still the row that was judged. The row stays locked until the transaction ends, so that
+ * no other term can come between the comparison and the work's writes.
  *
  * <p>A database may roll a transaction back and run the next statement in a new one, as MySQL does after a deadlock. So
- * a transaction puts a {@link Mark} into the low bits of the row's version, and takes it out before it commits. If the
- * mark is gone, so are the lock and the changes until then. Counting versions would not do: another writer of the same
- * term, who waited for the row, reaches the same count. Versions still only grow.
+ * a transaction puts a {@link Mark} into the row's {@linkplain FenceVersion version}, and takes it out before it
+ * commits. If the mark is gone, so are the lock and the changes until then. Counting versions would not do: another
+ * writer of the same term, who waited for the row, reaches the same count.
  */
 final class FenceTable {
     static final String NAME = "mandate_fence";
 
-    /** What a version grows by. It leaves 20 bits for a mark, and room for 4·10^12 writes of one resource. */
-    private static final long STRIDE = 1 << 20;
-
-    /** Writers of one term are in one process, so that a counter tells their transactions apart. */
-    private static final AtomicLong MARKS = new AtomicLong();
+    /** A round fails only if the row has passed to another term meanwhile, or if the snapshot is old. */
+    private static final int ROUNDS_MAX = 4;
 
     /**
      * The low bits of the version while a transaction holds the row.
      *
-     * @param outer what takes their place afterwards: the mark of an enclosing write in the same transaction, or 0
+     * @param outer what takes their place afterwards: the mark of an enclosing write in the same transaction, or a
+     *     stamp
      */
     record Mark(long own, long outer) {
         static Mark next(long outer) {
-            return new Mark(1 + MARKS.getAndIncrement() % (STRIDE - 1), outer);
+            long own = MARKED + FenceVersion.nextStamp();
+            return own / STAMP == outer / STAMP ? next(outer) : new Mark(own, outer);
+        }
+    }
+
+    private record Row(String election, long token, long version) {
+        Fence fence() {
+            return new Fence(election, token, FenceVersion.writerOf(version));
         }
     }
 
@@ -57,44 +67,33 @@ final class FenceTable {
     }
 
     /**
-     * Locks the row until the transaction ends, and writes the term's token into it.
+     * Locks the row until the transaction ends, and writes the term into it. A mark of the same term stays.
      *
-     * @throws io.mandate.election.guard.StaleTokenException if the row has a larger one
-     * @throws io.mandate.election.guard.WrongElectionException if the row is another election's
+     * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      * @throws SQLTransactionRollbackException if another writer made the row at the same time
      * @throws SQLTimeoutException if another transaction kept the row for longer than the lock timeout
      */
     void advance(Connection connection, Term term) throws SQLException {
-        advance(connection, term, "version", STRIDE);
+        advance(connection, term, null);
     }
 
     /** As {@link #advance}, as the first statement of a transaction, which it marks. */
     Mark advanceAndMark(Connection connection, Term term) throws SQLException {
-        Mark mark = Mark.next(0);
-        advance(connection, term, "version - " + lowBits(connection), STRIDE + mark.own());
+        Mark mark = Mark.next(FenceVersion.nextStamp());
+        advance(connection, term, mark);
         return mark;
     }
 
     /** Marks a transaction that holds the row, and may have a mark already. */
     Mark mark(Connection connection) throws SQLException {
         String table = schema.table(connection, NAME);
-        Mark mark;
-        try (PreparedStatement statement =
-                connection.prepareStatement("SELECT version FROM " + table + whereResource(connection))) {
-            statement.setString(1, resource);
-            try (ResultSet row = statement.executeQuery()) {
-                if (!row.next()) {
-                    throw changedMeanwhile(table, null);
-                }
-                mark = Mark.next(row.getLong(1) % STRIDE);
-            }
+        Row row = read(connection, table);
+        if (row == null) {
+            throw changedMeanwhile(table, null);
         }
-        try (PreparedStatement statement = connection.prepareStatement(
-                "UPDATE " + table + " SET version = version + ?" + whereResource(connection))) {
-            statement.setLong(1, STRIDE - mark.outer() + mark.own());
-            statement.setString(2, resource);
-            statement.executeUpdate();
-        }
+        Mark mark = Mark.next(row.version() % LOW);
+        String sql = "UPDATE " + table + " SET version = version + ?" + whereResource(connection);
+        write(connection, sql, mark.own() - mark.outer(), resource);
         return mark;
     }
 
@@ -104,34 +103,29 @@ final class FenceTable {
      * @return false if the row does not have it
      */
     boolean unmark(Connection connection, Term term, Mark mark) throws SQLException {
-        String sql = "UPDATE " + schema.table(connection, NAME) + " SET version = version + ?"
-                + whereResource(connection) + " AND token = ? AND " + lowBits(connection) + " = ?";
-        RowCount count = Dialect.of(connection).rowCount();
-        try (PreparedStatement statement = connection.prepareStatement(count.text(sql))) {
-            statement.setLong(1, STRIDE - mark.own() + mark.outer());
-            statement.setString(2, resource);
-            statement.setLong(3, term.token());
-            statement.setLong(4, mark.own());
-            return executeWithin(statement, count) > 0;
-        }
+        String sql = "UPDATE " + schema.table(connection, NAME) + " SET version = ?" + whereResource(connection)
+                + " AND token = ? AND version BETWEEN ? AND ?";
+        long base = FenceVersion.of(Fence.of(term).writer());
+        long marked = base + mark.own();
+        return write(connection, sql, base + mark.outer(), resource, term.token(), marked, marked + STAMP - 1) > 0;
     }
 
     static String whereResource(Connection connection) throws SQLException {
         return " WHERE " + Dialect.of(connection).resource() + " = ?";
     }
 
-    private static String lowBits(Connection connection) throws SQLException {
-        return Dialect.of(connection).remainder("version", STRIDE);
-    }
-
-    /** The version becomes the sum of an expression and a step. */
-    private void advance(Connection connection, Term term, String base, long step) throws SQLException {
+    private void advance(Connection connection, Term term, @Nullable Mark mark) throws SQLException {
         String table = schema.table(connection, NAME);
         long startNanos = System.nanoTime();
         try {
-            if (update(connection, table, term, base, step) == 0) {
-                refuseOrInsert(connection, table, term, step);
+            for (int round = 0; round < ROUNDS_MAX; round++) {
+                long low = mark == null ? FenceVersion.nextStamp() : mark.own();
+                if (renew(connection, table, term, low) || take(connection, table, term, low)) {
+                    TermAccess.stateOf(term).admitted(resource);
+                    return;
+                }
             }
+            throw changedMeanwhile(table, null);
         } catch (SQLException failure) {
             if (SqlFailures.isTimeout(failure)) {
                 throw new SQLTimeoutException(
@@ -155,43 +149,62 @@ final class FenceTable {
                         + " ms by a limit of its own, such as lock_timeout or busy_timeout: raise that too";
     }
 
-    private int update(Connection connection, String table, Term term, String base, long step) throws SQLException {
-        String sql = "UPDATE " + table + " SET token = ?, version = " + base + " + ?" + whereResource(connection)
-                + " AND election = ? AND token <= ?";
-        RowCount count = Dialect.of(connection).rowCount();
-        try (PreparedStatement statement = connection.prepareStatement(count.text(sql))) {
-            statement.setLong(1, term.token());
-            statement.setLong(2, step);
-            statement.setString(3, resource);
-            statement.setString(4, term.election());
-            statement.setLong(5, term.token());
-            return executeWithin(statement, count);
-        }
+    /** Locks and stamps the row if it is the term's: if {@link FenceVersion#writerOf} would return its writer. */
+    private boolean renew(Connection connection, String table, Term term, long low) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        String count = dialect.remainder("version", STAMP);
+        String isMarked = dialect.remainder("version", LOW) + " >= " + MARKED;
+        String version = low >= MARKED
+                ? "?"
+                : "CASE WHEN " + isMarked + " THEN version - " + count + " + "
+                        + dialect.remainder("(version + 1)", STAMP) + " ELSE ? END";
+        String sql = "UPDATE " + table + " SET version = " + version + whereResource(connection)
+                + " AND election = ? AND token = ? AND version BETWEEN ? AND ? AND (" + count + " = 0 OR " + isMarked
+                + ")";
+        long base = FenceVersion.of(Fence.of(term).writer());
+        return write(connection, sql, base + low, resource, term.election(), term.token(), base + 1, base + LOW - 1)
+                > 0;
     }
 
-    private void refuseOrInsert(Connection connection, String table, Term term, long version) throws SQLException {
-        String sql = "SELECT election, token FROM " + table + whereResource(connection);
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, resource);
+    /** Makes the row the term's, or throws why not. Returns false if the row has changed meanwhile. */
+    private boolean take(Connection connection, String table, Term term, long low) throws SQLException {
+        Row row = read(connection, table);
+        Fence own = Fence.of(term);
+        long version = FenceVersion.of(own.writer()) + low;
+        if (row == null) {
+            insert(connection, table, term, version);
+            return true;
+        }
+        if (row.fence().admit(resource, term).equals(row.fence())) {
+            return false;
+        }
+        // Further writes of a smaller token do not change the verdict, and must not starve its successor.
+        String sql = "UPDATE " + table + " SET election = ?, token = ?, version = ?" + whereResource(connection)
+                + " AND election = ? AND token = ? AND (token < ? OR version = ?)";
+        Object[] parameters = {
+            own.election(), own.token(), version, resource, row.election(), row.token(), own.token(), row.version()
+        };
+        return write(connection, sql, parameters) > 0;
+    }
+
+    /**
+     * On MySQL a plain SELECT would answer from an old snapshot although the row is locked, or begin a snapshot that
+     * lacks what the row's holder has yet to commit.
+     */
+    private @Nullable Row read(Connection connection, String table) throws SQLException {
+        String sql = "SELECT election, token, version FROM " + table + whereResource(connection)
+                + (Dialect.of(connection) == Dialect.MYSQL ? " FOR UPDATE" : "");
+        return within(connection, sql, new Object[] {resource}, statement -> {
             try (ResultSet row = statement.executeQuery()) {
-                if (row.next()) {
-                    throw refusal(table, term, new Fence(row.getString(1), row.getLong(2)));
-                }
+                return row.next() ? new Row(row.getString(1), row.getLong(2), row.getLong(3)) : null;
             }
-        }
-        insert(connection, table, term, version);
-    }
-
-    /** The row exists, and was not updated: throws why, unless the row was just made. */
-    private SQLException refusal(String table, Term term, Fence present) {
-        present.admit(resource, term);
-        return changedMeanwhile(table, null);
+        });
     }
 
     private SQLException changedMeanwhile(String table, @Nullable SQLException cause) {
         return new SQLTransactionRollbackException(
                 "the row of resource " + resource + " in " + table
-                        + " was made by another transaction at the same time: run the transaction again",
+                        + " was made or taken by another transaction at the same time: run the transaction again",
                 SqlFailures.SERIALIZATION_FAILURE,
                 cause);
     }
@@ -199,13 +212,8 @@ final class FenceTable {
     private void insert(Connection connection, String table, Term term, long version) throws SQLException {
         String sql = "INSERT INTO " + table + " (" + Dialect.of(connection).resource()
                 + ", election, token, version) VALUES (?, ?, ?, ?)";
-        RowCount count = Dialect.of(connection).rowCount();
-        try (PreparedStatement statement = connection.prepareStatement(count.text(sql))) {
-            statement.setString(1, resource);
-            statement.setString(2, term.election());
-            statement.setLong(3, term.token());
-            statement.setLong(4, version);
-            executeWithin(statement, count);
+        try {
+            write(connection, sql, resource, term.election(), term.token(), version);
         } catch (SQLException failure) {
             if (SqlFailures.isIntegrityViolation(failure)) {
                 throw changedMeanwhile(table, failure);
@@ -214,14 +222,33 @@ final class FenceTable {
         }
     }
 
-    /** Restores the query timeout, which some drivers (H2) keep for the whole connection. */
-    private int executeWithin(PreparedStatement statement, RowCount count) throws SQLException {
-        int before = statement.getQueryTimeout();
-        statement.setQueryTimeout((int) lockTimeout.toSeconds());
-        try {
-            return count.execute(statement);
-        } finally {
-            statement.setQueryTimeout(before);
+    private int write(Connection connection, String sql, Object... parameters) throws SQLException {
+        RowCount count = Dialect.of(connection).rowCount();
+        return within(connection, count.text(sql), parameters, count::execute);
+    }
+
+    private interface Execution<T extends @Nullable Object> {
+        T of(PreparedStatement statement) throws SQLException;
+    }
+
+    /** Runs a statement within the lock timeout. Restores the query timeout, which H2 keeps for the connection. */
+    private <T extends @Nullable Object> T within(
+            Connection connection, String sql, Object[] parameters, Execution<T> execution) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                if (parameters[i] instanceof Long number) {
+                    statement.setLong(i + 1, number);
+                } else {
+                    statement.setString(i + 1, (String) parameters[i]);
+                }
+            }
+            int before = statement.getQueryTimeout();
+            statement.setQueryTimeout((int) lockTimeout.toSeconds());
+            try {
+                return execution.of(statement);
+            } finally {
+                statement.setQueryTimeout(before);
+            }
         }
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * larger one has written: in the same transaction, and under the same row lock, as the changes of the work.
  *
  * <p>Order of a write: {@link Term#requireValid}; begin; update the resource's row in the table
- * {@value FenceTable#NAME} where its token is not larger, which locks the row; the work; {@code requireValid} again;
+ * {@value FenceTable#NAME} if its fence admits the term, which locks the row; the work; {@code requireValid} again;
  * check in that row that the database has not rolled back meanwhile; commit. The two checks of the term avoid useless
  * work; the row decides, at READ COMMITTED, REPEATABLE READ and SERIALIZABLE alike. A transaction that lost against
  * another one (SQLState 40001 or 40P01, or a vendor's code for the same) runs again, comparison and work, up to

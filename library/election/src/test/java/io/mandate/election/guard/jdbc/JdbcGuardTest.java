@@ -48,7 +48,7 @@ class JdbcGuardTest {
         this.dataSource = setting.database().empty();
         Database.execute(
                 dataSource,
-                "CREATE TABLE effect (token BIGINT NOT NULL, version BIGINT NOT NULL)",
+                "CREATE TABLE effect (token BIGINT NOT NULL, place INT GENERATED ALWAYS AS IDENTITY)",
                 "CREATE TABLE counter (sum BIGINT NOT NULL)",
                 "INSERT INTO counter VALUES (0)");
         guard("invoices").createTables();
@@ -73,7 +73,7 @@ class JdbcGuardTest {
     /** Writes down what the fence says at the time. */
     private static int effect(Connection connection, String resource) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(
-                "INSERT INTO effect SELECT token, version FROM mandate_fence WHERE resource = ?")) {
+                "INSERT INTO effect (token) SELECT token FROM mandate_fence WHERE resource = ?")) {
             insert.setString(1, resource);
             return insert.executeUpdate();
         }
@@ -117,10 +117,10 @@ class JdbcGuardTest {
             assertThat(Database.number(
                             dataSource, "SELECT token FROM mandate_fence WHERE resource = '" + resource + "'"))
                     .isEqualTo(6);
-            // In the order of the versions no token is smaller than one before it.
+            // In the order of the writes no token is smaller than one before it.
             assertThat(Database.number(
                             dataSource,
-                            "SELECT COUNT(*) FROM effect a, effect b WHERE a.version <= b.version AND "
+                            "SELECT COUNT(*) FROM effect a, effect b WHERE a.place <= b.place AND "
                                     + "a.token > b.token"))
                     .isZero();
         }

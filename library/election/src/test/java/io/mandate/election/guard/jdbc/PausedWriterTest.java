@@ -118,6 +118,7 @@ class PausedWriterTest {
             Pause pause = new Pause(point);
             long token = 2L * round;
             int inRound = round;
+            guard(dataSource).fence(FixedTerm.of(token));
             Future<Integer> paused = writing(guard(new SpiedDataSource(dataSource, pause)), FixedTerm.of(token), round);
             pause.awaitReached();
             Future<Integer> successor = writing(guard(dataSource), FixedTerm.of(token + 1), round);
