@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
@@ -13,12 +14,14 @@ import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.WrongElectionException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 
 /**
  * What every {@link Guard} must pass: each rule of its contract that can be tested from outside. The test of a guard of
@@ -57,7 +61,8 @@ import org.junit.jupiter.api.Timeout;
  * <p>Each test needs a resource that is new and empty. The suite makes the work fail after its changes, which is where
  * most crashes show. Two checks need a fault that only you can make, and are skipped unless you override
  * {@link #provokeCaughtError} and {@link #openLosingAnAnswer}. The suite cannot stop a guard between two requests of
- * its own: if yours sends several for one write, test that with faults of your server.
+ * its own: if yours sends several for one write, test that with faults of your server. A guard that cannot keep a
+ * promise says so by {@link #keepsWriter}, {@link #followsMoves} or {@link #overtakesFrozenWriter}.
  *
  * @param <R> what guarded work acts on
  */
@@ -71,6 +76,15 @@ public abstract class GuardConformance<R> {
 
     private static final long WAIT_SECONDS_MAX = 30;
 
+    /** The counters that issue the suite's tokens: that of the election's store, and that of another store. */
+    private static final int COUNTER = 1;
+
+    private static final int OTHER_COUNTER = 2;
+
+    /** What a move adds to the tokens of an election. */
+    private static final long MOVE_OFFSET = 5_000_000_000_000_000L;
+
+    private final AtomicLong terms = new AtomicLong();
     private final AtomicLong tokens = new AtomicLong();
     private final String election =
             "conformance-" + Long.toHexString(ThreadLocalRandom.current().nextLong());
@@ -108,8 +122,55 @@ public abstract class GuardConformance<R> {
         return Assumptions.abort("override openLosingAnAnswer, unless no answer of the resource can be lost");
     }
 
+    /**
+     * Whether the resource keeps {@link Fence#writer}; by default true. If not, terms of two stores with the same token
+     * can both write, and the checks of that are skipped.
+     */
+    protected boolean keepsWriter() {
+        return true;
+    }
+
+    /** Whether the guard admits a moved election, as {@link Fence#admit} does; by default true. */
+    protected boolean followsMoves() {
+        return true;
+    }
+
+    /**
+     * Whether a successor can write while its predecessor is frozen within its work; by default true. If not, a frozen
+     * leader stops all writes, and the checks of that are skipped.
+     */
+    protected boolean overtakesFrozenWriter() {
+        return true;
+    }
+
+    /** Runs a check of a promise that a guard may disclaim by the named method. */
+    private static void unlessDisclaimed(boolean promised, String method, Executable check) {
+        Assumptions.assumeTrue(promised, method + "() returns false");
+        try {
+            check.execute();
+        } catch (Throwable broken) {
+            throw new AssertionError(
+                    broken + "\nIf the guard cannot keep this promise, override " + method + "() to return false",
+                    broken);
+        }
+    }
+
     private Term nextTerm() throws Exception {
-        return StoppedTerm.of(election, "candidate", nextToken(election));
+        return termOf(COUNTER, nextToken(election));
+    }
+
+    /** A term that differs from all others, also from those with its token. */
+    private Term termOf(int counter, long token) {
+        long writer = TermOrigin.writer(counter, terms.incrementAndGet());
+        return StoppedTerm.of(election, "candidate", token, new TermOrigin(token, writer, 1, List.of()));
+    }
+
+    /** The next term after the suite's election was moved to this name, which may be its own. */
+    private Term nextMovedTerm(String name) throws Exception {
+        long creation = nextToken(name);
+        long writer = TermOrigin.writer(OTHER_COUNTER, terms.incrementAndGet());
+        TermOrigin origin = new TermOrigin(creation, writer, MOVE_OFFSET, List.of(election));
+        return StoppedTerm.of(name, "candidate", MOVE_OFFSET + creation, origin);
     }
 
     private GuardedWork<R, String> appending(String entry) {
@@ -188,6 +249,107 @@ public abstract class GuardConformance<R> {
         assertThat(entries()).isEmpty();
     }
 
+    /** A restored store issues its tokens again, and another store counts up to any token. */
+    @Test
+    void anotherTermWithTheSameTokenIsRefused() {
+        unlessDisclaimed(keepsWriter(), "keepsWriter", () -> {
+            Term first = nextTerm();
+            open().update(first, appending("one"));
+
+            assertRefused(termOf(COUNTER, first.token()), StaleTokenException.class);
+            assertRefused(termOf(OTHER_COUNTER, first.token()), StaleTokenException.class);
+
+            open().update(first, appending("two"));
+            assertThat(entries()).containsExactly("one", "two");
+        });
+    }
+
+    @Test
+    void termsOfAnotherStoreAreRefusedHoweverFarItCounts() {
+        unlessDisclaimed(keepsWriter(), "keepsWriter", () -> {
+            Term smaller = termOf(OTHER_COUNTER, nextToken(election));
+            open().update(nextTerm(), appending("one"));
+
+            assertRefused(smaller, StaleTokenException.class);
+            assertRefused(termOf(OTHER_COUNTER, nextToken(election)), StaleTokenException.class);
+
+            open().update(nextTerm(), appending("two"));
+            assertThat(entries()).containsExactly("one", "two");
+        });
+    }
+
+    @Test
+    void aMoveToAnotherStoreKeepsTheOperationsAndShutsOutTheOldStore() {
+        unlessDisclaimed(followsMoves(), "followsMoves", () -> checkMove(election, StaleTokenException.class));
+    }
+
+    @Test
+    void aMoveToAnotherNameKeepsTheOperationsAndShutsOutTheOldElection() {
+        unlessDisclaimed(followsMoves(), "followsMoves", () -> checkMove(election + "-renamed", GuardException.class));
+    }
+
+    private void checkMove(String name, Class<? extends GuardException> refusal) throws Exception {
+        Term old = nextTerm();
+        open().once(old, "invoice 7", appending("old", "first"));
+        Term moved = nextMovedTerm(name);
+
+        assertThat(open().once(moved, "invoice 7", appending("again"))).isEqualTo("first");
+        assertRefused(old, refusal);
+        open().update(moved, appending("moved"));
+        assertRefused(nextTerm(), refusal);
+        open().update(nextMovedTerm(name), appending("next"));
+
+        assertThat(entries()).containsExactly("old", "moved", "next");
+    }
+
+    @Test
+    void aSuccessorWritesWhileItsPredecessorIsFrozenInItsWork() {
+        unlessDisclaimed(overtakesFrozenWriter(), "overtakesFrozenWriter", () -> {
+            Term old = nextTerm();
+            open().update(old, appending("old"));
+            overtakeFrozen(old);
+            assertThat(entries()).containsExactly("old", "new");
+        });
+    }
+
+    @Test
+    void aSuccessorWritesWhileItsPredecessorIsFrozenInTheVeryFirstWrite() {
+        unlessDisclaimed(overtakesFrozenWriter(), "overtakesFrozenWriter", () -> {
+            overtakeFrozen(nextTerm());
+            assertThat(entries()).containsExactly("new");
+        });
+    }
+
+    /** Freezes an operation after its changes until a successor has done the same operation. */
+    private void overtakeFrozen(Term old) throws Exception {
+        Guard<R> predecessor = open();
+        Guard<R> successor = open();
+        CompletableFuture<Boolean> frozen = new CompletableFuture<>();
+        CountDownLatch thawed = new CountDownLatch(1);
+        CompletableFuture<Outcome> told = CompletableFuture.supplyAsync(
+                () -> Outcome.of(() -> predecessor.once(old, "invoice 7", resource -> {
+                    append(resource, "frozen");
+                    frozen.complete(true);
+                    thawed.await();
+                    return "by the predecessor";
+                })),
+                GuardConformance::start);
+        try {
+            CompletableFuture.anyOf(frozen, told).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+            assertThat(frozen).as("the predecessor has begun its work").isCompleted();
+            Term next = nextTerm();
+            CompletableFuture<String> written = CompletableFuture.supplyAsync(
+                    () -> successor.once(next, "invoice 7", appending("new", "by the successor")),
+                    GuardConformance::start);
+            assertThat(written.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isEqualTo("by the successor");
+        } finally {
+            thawed.countDown();
+        }
+        assertThat(told.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS))
+                .as("what the predecessor is told")
+                .isNotEqualTo(Outcome.WRITTEN);
+    }
+
     /** A writer is held within its work, when its token may have been compared, while its successor writes. */
     @Test
     void noOtherWriteComesBetweenTheComparisonAndTheChanges() throws Exception {
@@ -207,7 +369,9 @@ public abstract class GuardConformance<R> {
                 append(resource, "late");
                 return "";
             });
-        } catch (StaleTokenException | TermEndedException refused) {
+        } catch (OutcomeUnknownException endedInItsCommit) {
+            // Either order below is true then.
+        } catch (GuardException | TermEndedException refused) {
             assertThat(entries()).doesNotContain("late");
         }
         next.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
@@ -329,7 +493,7 @@ public abstract class GuardConformance<R> {
                 return WRITTEN;
             } catch (OutcomeUnknownException unknown) {
                 return UNKNOWN;
-            } catch (GuardException refused) {
+            } catch (GuardException | TermEndedException refused) {
                 return NOT_WRITTEN;
             }
         }

@@ -7,12 +7,14 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.guard.WrongElectionException;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,12 @@ final class BreakableGuard implements Guard<List<String>> {
         IGNORES_THE_ELECTION,
         IGNORES_THE_END_OF_THE_TERM,
         COMMITS_AFTER_AN_ABORT,
-        TAKES_A_LOST_ANSWER_FOR_A_REFUSAL
+        TAKES_A_LOST_ANSWER_FOR_A_REFUSAL,
+        KEEPS_NO_WRITER,
+        KNOWS_NO_MOVE,
+        FORGETS_OPERATIONS_IN_A_MOVE,
+        GIVES_WAY_TO_WORK_UNDER_WAY,
+        REPORTS_AN_OVERTAKEN_WRITE_AS_WRITTEN
     }
 
     /** Stands in a draft whose transaction the resource has aborted. */
@@ -49,6 +56,8 @@ final class BreakableGuard implements Guard<List<String>> {
     /** The resource: shared by the guards of all processes. */
     static final class Resource {
         private final AtomicReference<State> state = new AtomicReference<>(new State(Fence.NONE, Map.of(), List.of()));
+
+        private final AtomicInteger working = new AtomicInteger();
 
         private State seen() {
             return Objects.requireNonNull(state.get());
@@ -141,6 +150,12 @@ final class BreakableGuard implements Guard<List<String>> {
             if (compared == null || fault != Fault.COMPARES_ONLY_AT_FIRST) {
                 compared = admit(seen.fence, term);
             }
+            if (fault == Fault.FORGETS_OPERATIONS_IN_A_MOVE && compared.token() - seen.fence.token() > 1_000) {
+                operations.clear();
+            }
+            if (fault == Fault.GIVES_WAY_TO_WORK_UNDER_WAY && resource.working.get() > 0) {
+                throw GuardException.nothingWritten("list", "locked", null);
+            }
             T result = run(term, change, entries, operations);
             if (entries.remove(ABORTED) && fault != Fault.COMMITS_AFTER_AN_ABORT) {
                 throw GuardException.nothingWritten("list", "aborted", null);
@@ -161,6 +176,9 @@ final class BreakableGuard implements Guard<List<String>> {
                 }
                 return result;
             }
+            if (fault == Fault.REPORTS_AN_OVERTAKEN_WRITE_AS_WRITTEN) {
+                return result;
+            }
         }
     }
 
@@ -176,18 +194,28 @@ final class BreakableGuard implements Guard<List<String>> {
             }
             case IGNORES_THE_ELECTION -> new Fence("", fence.token()).admit("list", term);
             case IGNORES_THE_END_OF_THE_TERM -> fence.token() > term.token() ? fence.admit("list", term) : own;
+            case KEEPS_NO_WRITER -> new Fence(fence.election(), fence.token()).admit("list", term);
+            case KNOWS_NO_MOVE -> {
+                if (fence.token() > 0 && !fence.election().equals(term.election())) {
+                    throw new WrongElectionException("list", fence.election(), term);
+                }
+                yield fence.admit("list", term);
+            }
             default -> fence.admit("list", term);
         };
     }
 
     private <T extends @Nullable Object> T run(
             Term term, Change<T> change, List<String> entries, Map<String, String> operations) {
+        resource.working.incrementAndGet();
         try {
             return change.make(entries, operations);
         } catch (Exception failed) {
             throw fault == Fault.WRAPS_EXCEPTIONS
                     ? new IllegalStateException(failed)
                     : GuardException.unchecked("list", term, failed);
+        } finally {
+            resource.working.decrementAndGet();
         }
     }
 }

@@ -48,6 +48,21 @@ class GuardConformanceTest {
             Map.entry(
                     Fault.TAKES_A_LOST_ANSWER_FOR_A_REFUSAL,
                     List.of("aWriteWhoseAnswerIsLostIsNotReportedAsNotWritten")),
+            Map.entry(
+                    Fault.KEEPS_NO_WRITER,
+                    List.of("anotherTermWithTheSameTokenIsRefused", "termsOfAnotherStoreAreRefusedHoweverFarItCounts")),
+            Map.entry(Fault.KNOWS_NO_MOVE, List.of("aMoveToAnotherNameKeepsTheOperationsAndShutsOutTheOldElection")),
+            Map.entry(
+                    Fault.FORGETS_OPERATIONS_IN_A_MOVE,
+                    List.of("aMoveToAnotherStoreKeepsTheOperationsAndShutsOutTheOldStore")),
+            Map.entry(
+                    Fault.GIVES_WAY_TO_WORK_UNDER_WAY,
+                    List.of(
+                            "aSuccessorWritesWhileItsPredecessorIsFrozenInItsWork",
+                            "aSuccessorWritesWhileItsPredecessorIsFrozenInTheVeryFirstWrite")),
+            Map.entry(
+                    Fault.REPORTS_AN_OVERTAKEN_WRITE_AS_WRITTEN,
+                    List.of("aSuccessorWritesWhileItsPredecessorIsFrozenInItsWork")),
             Map.entry(Fault.IGNORES_THE_ELECTION, List.of("aTermOfAnotherElectionIsRefused")),
             Map.entry(Fault.IGNORES_THE_END_OF_THE_TERM, List.of("aTermThatIsOverIsRefused")));
 
@@ -114,6 +129,14 @@ class GuardConformanceTest {
         for (String check : CONVICTIONS.getOrDefault(fault, List.of("a check for it"))) {
             assertThat(run(check, fault)).as(fault + " by " + check).isNotNull();
         }
+    }
+
+    @Test
+    void aFailureNamesTheMethodThatDisclaimsThePromise() throws Exception {
+        assertThat(run("anotherTermWithTheSameTokenIsRefused", Fault.KEEPS_NO_WRITER))
+                .hasMessageContaining("override keepsWriter() to return false");
+        assertThat(run("aSuccessorWritesWhileItsPredecessorIsFrozenInItsWork", Fault.GIVES_WAY_TO_WORK_UNDER_WAY))
+                .hasMessageContaining("override overtakesFrozenWriter() to return false");
     }
 
     @Test

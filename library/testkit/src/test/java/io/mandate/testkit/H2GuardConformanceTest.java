@@ -42,4 +42,10 @@ class H2GuardConformanceTest extends JdbcGuardConformance {
     int port() {
         return server.getPort();
     }
+
+    /** H2 lets a successor wait. */
+    @Override
+    protected boolean overtakesFrozenWriter() {
+        return false;
+    }
 }

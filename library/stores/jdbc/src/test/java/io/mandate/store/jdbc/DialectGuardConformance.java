@@ -43,6 +43,12 @@ abstract class DialectGuardConformance extends GuardConformance<Connection> {
         open().createTables();
     }
 
+    /** The guard ends transactions only on PostgreSQL, MySQL and MariaDB. */
+    @Override
+    protected boolean overtakesFrozenWriter() {
+        return false;
+    }
+
     static Term term(long token) {
         return StoppedTerm.of("billing", "candidate", token);
     }
