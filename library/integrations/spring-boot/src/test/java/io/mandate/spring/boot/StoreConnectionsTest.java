@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestTimeout;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.apache.commons.dbcp2.BasicDataSource;
@@ -149,6 +151,49 @@ class StoreConnectionsTest {
         atUrl.withPropertyValues("spring.datasource.url=" + url).run(StoreConnectionsTest::renewALease);
         atUrl.withPropertyValues("spring.datasource.url=jdbc:h2:mem:other")
                 .run(context -> assertThatThrownBy(() -> renewALease(context)).hasMessageContaining("Wrong user"));
+    }
+
+    @Test
+    void aStoreAtTheUrlOfThePoolKeepsThePoolsTable() {
+        try (HikariDataSource before = hikari();
+                HikariDataSource after = hikari()) {
+            application(before)
+                    .run(context -> context.getBean(LeaseStore.class)
+                            .compareAndSet("e/k", 0, "v", 0)
+                            .toCompletableFuture()
+                            .join());
+
+            application(after)
+                    .withPropertyValues(
+                            "mandate.store.url=" + url,
+                            "spring.datasource.url=" + url,
+                            "spring.datasource.username=app",
+                            "spring.datasource.password=secret")
+                    .run(context -> assertThat(context.getBean(LeaseStore.class)
+                                    .read("e/k")
+                                    .toCompletableFuture()
+                                    .join())
+                            .isPresent());
+        }
+    }
+
+    @Test
+    void theTimeoutFollowsTheTtlUnlessItIsSet() {
+        try (HikariDataSource unset = hikari();
+                HikariDataSource set = hikari()) {
+            Instances.runner()
+                    .withBean(DataSource.class, () -> unset)
+                    .run(context -> assertThat(timeoutWithALease(context)).hasSeconds(20));
+            application(set)
+                    .run(context -> assertThat(timeoutWithALease(context)).hasSeconds(10));
+        }
+    }
+
+    private static Duration timeoutWithALease(ApplicationContext context) {
+        renewALease(context);
+        return ((RequestTimeout.Owner) context.getBean(LeaseStore.class))
+                .requestTimeout()
+                .present();
     }
 
     @Test

@@ -42,7 +42,6 @@ final class CheckedTable {
         A run(RecordTable table, Safeguards.Session session) throws SQLException;
     }
 
-    private final JdbcOptions options;
     private final boolean notifies;
     private final LongSupplier clock;
     private final Discovery discovery;
@@ -54,11 +53,10 @@ final class CheckedTable {
     private volatile boolean exists;
 
     /** @param clock as {@link System#nanoTime} */
-    CheckedTable(JdbcOptions options, boolean notifies, LongSupplier clock) {
-        this.options = options;
+    CheckedTable(JdbcOptions options, @Nullable TableOfPool ofPool, boolean notifies, LongSupplier clock) {
         this.notifies = notifies;
         this.clock = clock;
-        this.discovery = new Discovery(options);
+        this.discovery = new Discovery(options, ofPool);
     }
 
     /** As {@link CasStore#readAll}. */
@@ -113,14 +111,14 @@ final class CheckedTable {
             // Behind a pooler, two statements on one connection may reach two servers.
             if (!RecordVersion.parse(version).timeline().equals(timeline)) {
                 throw new StoreException(
-                        "the database of table " + options.table() + " has failed over during a read: ask again");
+                        "the database of table " + discovery.table() + " has failed over during a read: ask again");
             }
             if (table.write(connection, name, version, "barrier", "whether a replica has what was read")
                     .isPresent()) {
                 return;
             }
         }
-        throw new StoreException("table " + options.table() + " has refused " + BARRIER_TRIES_MAX
+        throw new StoreException("table " + discovery.table() + " has refused " + BARRIER_TRIES_MAX
                 + " writes at the version that it had just returned: see whether the database is overloaded");
     }
 

@@ -50,8 +50,9 @@ final class ConnectionsBesidePool implements Connections {
     private static void warn(String cause) {
         LOG.warn(
                 "store-shares-pool cause=\"{}\" consequence=\"terms end if the application uses all connections for a"
-                        + " TTL\" remedy=\"open the store by its URL (Spring Boot: mandate.store.url), or give it a"
-                        + " pool of its own with JdbcStore.borrowing\"",
+                        + " TTL\" remedy=\"name the present table with its schema, and open the store by its URL"
+                        + " (Spring Boot: mandate.store.jdbc.table, mandate.store.url) or on a pool of its own with"
+                        + " JdbcStore.borrowing\"",
                 LogText.escaped(cause));
     }
 

@@ -21,12 +21,18 @@ final class Discovery {
     private final JdbcOptions options;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-    Discovery(JdbcOptions options) {
+    private volatile String table;
+    /** Null once the table is known. */
+    private volatile @Nullable TableOfPool ofPool;
+
+    Discovery(JdbcOptions options, @Nullable TableOfPool ofPool) {
         this.options = options;
+        this.table = options.table();
+        this.ofPool = ofPool;
     }
 
     String table() {
-        return options.table();
+        return table;
     }
 
     boolean isDeclaredSynchronous() {
@@ -37,6 +43,10 @@ final class Discovery {
     Found of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
         Dialect dialect = Dialect.of(connection);
+        TableOfPool finder = ofPool;
+        if (finder != null) {
+            settle(finder.find(connection, dialect));
+        }
         if (dialect == Dialect.POSTGRESQL) {
             return PostgresSafeguards.discover(connection, this);
         }
@@ -51,6 +61,14 @@ final class Discovery {
             case H2, POSTGRESQL -> any -> Safeguards.Session.PLAIN;
         };
         return new Found(new RecordSql(dialect, table(), dialect.role()), safeguards);
+    }
+
+    /** Requests that come together all look, and the first answer holds. */
+    private synchronized void settle(String found) {
+        if (ofPool != null) {
+            table = found;
+            ofPool = null;
+        }
     }
 
     /** A readable secondary refuses writes by itself, but answers reads with what it has. */

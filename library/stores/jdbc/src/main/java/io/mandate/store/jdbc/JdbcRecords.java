@@ -40,17 +40,18 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
      * @param listening where to hear of changes; null for nowhere
      */
     JdbcRecords(Connections connections, @Nullable Connections listening, JdbcOptions options) {
-        this(connections, listening, Notifications::new, options);
+        this(connections, listening, Notifications::new, options, null);
     }
 
     JdbcRecords(
             Connections connections,
             @Nullable Connections listening,
             BiFunction<Connections, RecordWatches, Notifications> listen,
-            JdbcOptions options) {
+            JdbcOptions options,
+            @Nullable TableOfPool ofPool) {
         this.connections = connections;
         this.direct = listening == null ? connections : listening;
-        this.table = new CheckedTable(options, listening != null, System::nanoTime);
+        this.table = new CheckedTable(options, ofPool, listening != null, System::nanoTime);
         // A database whose failovers could lose commits unnoticed is refused when it is known: by each request.
         this.guarantees =
                 CasGuarantees.of("database table " + options.table(), true).withRecordBytesMax(RECORD_BYTES_MAX);

@@ -57,7 +57,8 @@ public final class JdbcStore {
                         ConnectionsBesidePool.ifPossible(dataSource),
                         new DriverConnections(login.get()),
                         Notifications::ifDirect,
-                        options));
+                        options,
+                        null));
     }
 
     /**
@@ -76,7 +77,21 @@ public final class JdbcStore {
      * @param properties for the driver, such as {@code user} and {@code password}; they go before the environment
      */
     public static LeaseStore open(String url, Properties properties, JdbcOptions options) {
-        return new JdbcStoreProvider().open(url, properties, options);
+        return new JdbcStoreProvider().open(url, properties, options, System.getenv(), null);
+    }
+
+    /**
+     * As {@link #open(String, Properties, JdbcOptions)}, for an application whose elections may have been on its pool
+     * until now. The pool may choose a schema that the URL does not. So if the URL's table has no records, and the
+     * pool's table in the same database has, the store uses that one. A table that is named with its schema is always
+     * used, and so is a schema that only this URL names.
+     *
+     * @param pool is asked for a connection before the first answer at most, and stays open when the store is closed
+     * @since 0.1
+     */
+    public static LeaseStore openInPlaceOf(DataSource pool, String url, Properties properties, JdbcOptions options) {
+        return new JdbcStoreProvider()
+                .open(url, properties, options, System.getenv(), new TableOfPool(pool, url, options.table()));
     }
 
     /**

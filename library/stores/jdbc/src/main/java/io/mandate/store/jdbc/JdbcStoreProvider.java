@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens databases by their URL, with the driver on the class path. A user and a password may be in the URL as the
@@ -34,14 +35,15 @@ public final class JdbcStoreProvider implements StoreProvider {
     /** Does not connect: the first request does. The store closes its connections. */
     @Override
     public LeaseStore open(String address, Duration timeout) {
-        return open(address, new Properties(), JdbcOptions.DEFAULT.timeout(timeout));
+        return open(address, new Properties(), JdbcOptions.DEFAULT.timeout(timeout), System.getenv(), null);
     }
 
-    LeaseStore open(String address, Properties properties, JdbcOptions options) {
-        return open(address, properties, options, System.getenv());
-    }
-
-    LeaseStore open(String address, Properties properties, JdbcOptions options, Map<String, String> environment) {
+    LeaseStore open(
+            String address,
+            Properties properties,
+            JdbcOptions options,
+            Map<String, String> environment,
+            @Nullable TableOfPool ofPool) {
         try {
             DriverManager.getDriver(address);
         } catch (SQLException none) {
@@ -55,8 +57,12 @@ public final class JdbcStoreProvider implements StoreProvider {
                 environment.getOrDefault(PASSWORD_FILE, "").isEmpty() || properties.getProperty("password") != null
                         ? Login.at(address, login, options.timeout())
                         : passwordFile(environment).login(address, login, options.timeout()));
-        return new EmulatedLeases(
-                new JdbcRecords(connections, address.startsWith("jdbc:postgresql:") ? connections : null, options));
+        return new EmulatedLeases(new JdbcRecords(
+                connections,
+                address.startsWith("jdbc:postgresql:") ? connections : null,
+                Notifications::new,
+                options,
+                ofPool));
     }
 
     private static PasswordFile passwordFile(Map<String, String> environment) {

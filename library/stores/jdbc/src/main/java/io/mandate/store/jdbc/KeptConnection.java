@@ -168,8 +168,8 @@ final class KeptConnection implements LeaseBinding {
     private void requireSeenByStore(long key) throws SQLException {
         try {
             if (!isSeenByStore.apply(key).join()) {
-                throw new SQLException(
-                        "the data source for notifications leads to another database or server than the store's: give both the same one");
+                throw new SQLException("the data source for notifications leads to another database or server than the"
+                        + " store's: give both the same one");
             }
         } catch (CompletionException unanswered) {
             throw new SQLException(Causes.unwrap(unanswered).getMessage(), unanswered);

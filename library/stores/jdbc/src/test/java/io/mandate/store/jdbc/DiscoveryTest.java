@@ -36,7 +36,7 @@ class DiscoveryTest {
     private static RecordSql discover(String product, Replication replication) throws SQLException {
         DatabaseMetaData metaData = Fake.of(DatabaseMetaData.class, (self, method, arguments) -> product);
         Connection connection = Fake.connection((self, method, arguments) -> metaData);
-        return new Discovery(JdbcOptions.DEFAULT.replication(replication))
+        return new Discovery(JdbcOptions.DEFAULT.replication(replication), null)
                 .of(connection)
                 .sql();
     }

@@ -19,7 +19,7 @@ class DurabilityTest {
     @Test
     void aTableThatBecomesUnloggedIsRefusedThoughTheConnectionStays() throws Exception {
         AtomicLong nowNanos = new AtomicLong();
-        CheckedTable table = new CheckedTable(OPTIONS.table("public.\"Unlogged\""), false, nowNanos::get);
+        CheckedTable table = new CheckedTable(OPTIONS.table("public.\"Unlogged\""), null, false, nowNanos::get);
         try (Connection connection = DriverManager.getConnection(Server.POSTGRESQL.url())) {
             table.read(connection, List.of("keys/1"), OPTIONS.timeout());
             table.read(connection, List.of("keys/1"), OPTIONS.timeout());

@@ -55,7 +55,7 @@ class FakeServerTest {
     }
 
     private static Safeguards.Session begin(Connection connection) throws SQLException {
-        return new Discovery(JdbcOptions.DEFAULT.replication(Replication.SYNCHRONOUS))
+        return new Discovery(JdbcOptions.DEFAULT.replication(Replication.SYNCHRONOUS), null)
                 .of(connection)
                 .safeguards()
                 .begin(connection);

@@ -38,7 +38,7 @@ class RotationTest {
     }
 
     private LeaseStore byFile(Map<String, String> environment) {
-        return new JdbcStoreProvider().open(url + ";USER=app", new Properties(), OPTIONS, environment);
+        return new JdbcStoreProvider().open(url + ";USER=app", new Properties(), OPTIONS, environment, null);
     }
 
     private LeaseStore byFile() {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Properties;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,7 +112,11 @@ class StoreConfiguration {
             return ApplicationMongoStore.open(beans, database, properties);
         }
         if (url != null && StringUtils.startsWithIgnoreCase(url, "jdbc:")) {
-            return JdbcStore.open(url, StoreCredentials.of(url, environment), options(properties, null));
+            Properties login = StoreCredentials.of(url, environment);
+            DataSource pool = dataSources.getIfUnique();
+            return pool == null
+                    ? JdbcStore.open(url, login, options(properties, null))
+                    : JdbcStore.openInPlaceOf(withoutSpringProxies(pool), url, login, options(properties, null));
         }
         if (url != null) {
             if (url.matches("(?i)(etcd|http)s?:.*")) {

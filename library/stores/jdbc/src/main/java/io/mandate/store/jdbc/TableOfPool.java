@@ -1,0 +1,195 @@
+package io.mandate.store.jdbc;
+
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.StoreException;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds, for a store at a URL, the table that a store on the application's pool has used. A pool has many ways to
+ * choose a schema that its URL does not show, so its settings are not read. Instead the table is recognized by its
+ * records, whose versions are random. Thread-safe.
+ *
+ * <p>The URL's own table stays the store if it has records, or if the URL chooses another database or schema than the
+ * pool's URL does.
+ */
+final class TableOfPool {
+    private static final Logger LOG = LoggerFactory.getLogger(TableOfPool.class);
+
+    private static final int VERSIONS_MAX = 100;
+    /** MySQL's answer if the URL names no database. */
+    private static final String NO_DATABASE = "3D000";
+
+    private static final Pattern DATABASE = Pattern.compile("(?s)[^?;]*?//[^/?;]*/?([^?;]*).*");
+    private static final Pattern SCHEMA =
+            Pattern.compile("(?i)(?<=[?&;])((current)?schema|database(name)?|options(?==[^&;]*search_path))=[^&;]*");
+
+    /**
+     * What a connection of the pool has found.
+     *
+     * @param versions of some records; empty if it has none, or if the URL is meant to lead elsewhere
+     */
+    private record Seen(Set<String> versions, String schema, String user) {
+        static final Seen NOTHING = new Seen(Set.of(), "", "");
+    }
+
+    private final DataSource pool;
+    private final String url;
+    private final String table;
+
+    /** @param table as in {@link JdbcOptions#table} */
+    TableOfPool(DataSource pool, String url, String table) {
+        this.pool = pool;
+        this.url = url;
+        this.table = table;
+    }
+
+    /**
+     * The name by which a connection of the URL reaches the store. The pool is asked only if that connection sees a
+     * table of this name, so a store on a server of its own does not depend on the pool.
+     */
+    String find(Connection own, Dialect dialect) throws SQLException {
+        List<String> schemas = JdbcOptions.partsOf(table).size() == 1 ? schemasWithTable(own) : List.of();
+        if (schemas.isEmpty()) {
+            return table;
+        }
+        Set<String> ofUrl = versions(own, dialect, table);
+        if (ofUrl.isEmpty()) {
+            return follow(own, dialect, schemas);
+        }
+        if (schemas.size() > 1) {
+            Daemons.start(() -> warnIfPoolHasOtherRecords(dialect, ofUrl), "mandate-jdbc-login");
+        }
+        return table;
+    }
+
+    private String follow(Connection own, Dialect dialect, List<String> schemas) throws SQLException {
+        Seen seen = askPool(dialect);
+        if (seen.versions.isEmpty()) {
+            return table;
+        }
+        for (String schema : schemas) {
+            if (!Collections.disjoint(seen.versions, versions(own, dialect, in(schema)))) {
+                LOG.info(
+                        "store-follows-pool table={} remedy=\"to fix the choice, name this table in the options"
+                                + " (Spring Boot: mandate.store.jdbc.table)\"",
+                        LogText.word(in(schema)));
+                return in(schema);
+            }
+        }
+        if (Collections.disjoint(seen.versions, askPool(dialect).versions)) {
+            throw new StoreException("the records of table " + table + " changed while it was looked for: ask again");
+        }
+        if (schemas.contains(seen.schema)
+                && seen.user.equals(own.getMetaData().getUserName())
+                && versions(own, dialect, in(seen.schema)).isEmpty()) {
+            throw new StoreException("the application's pool has elections in table " + in(seen.schema) + ", which"
+                    + " the login of the store's URL cannot read: grant it SELECT, INSERT and UPDATE, or name a table"
+                    + " with its schema (Spring Boot: mandate.store.jdbc.table)");
+        }
+        return table;
+    }
+
+    /** Either table may be the one that the other instances use, so only the user can tell. */
+    private void warnIfPoolHasOtherRecords(Dialect dialect, Set<String> ofUrl) {
+        try {
+            Seen seen = askPool(dialect);
+            if (!seen.versions.isEmpty() && Collections.disjoint(seen.versions, ofUrl)) {
+                LOG.warn(
+                        "store-has-two-tables table={} cause=\"the URL and the application's pool lead to"
+                                + " different tables, and both have records\" consequence=\"the URL's table is used\""
+                                + " remedy=\"name the table of the other instances with its schema (Spring Boot:"
+                                + " mandate.store.jdbc.table)\"",
+                        LogText.word(table));
+            }
+        } catch (SQLException unreachable) {
+            LOG.debug("pool-not-asked cause=\"{}\"", LogText.escaped(unreachable.getMessage()));
+        }
+    }
+
+    private Seen askPool(Dialect dialect) throws SQLException {
+        try (Connection connection = pool.getConnection()) {
+            DatabaseMetaData server = connection.getMetaData();
+            if (leadsElsewhere(url, Objects.requireNonNullElse(server.getURL(), url))) {
+                return Seen.NOTHING;
+            }
+            String schema = dialect == Dialect.MYSQL ? connection.getCatalog() : connection.getSchema();
+            String user = String.valueOf(server.getUserName());
+            return new Seen(versions(connection, dialect, table), String.valueOf(schema), user);
+        } catch (IllegalStateException noTarget) {
+            // A data source that routes by the caller's thread has none for a store.
+            return Seen.NOTHING;
+        }
+    }
+
+    /** Whether a URL names another database than the pool's does, or a schema that the pool's does not. */
+    static boolean leadsElsewhere(String url, String ofPool) {
+        return !database(url).equals(database(ofPool)) || !schemas(ofPool).containsAll(schemas(url));
+    }
+
+    private static String database(String url) {
+        return url.contains("//") ? DATABASE.matcher(url).replaceFirst("$1") : "";
+    }
+
+    private static List<String> schemas(String url) {
+        return SCHEMA.matcher(url).results().map(MatchResult::group).toList();
+    }
+
+    private String in(String schema) {
+        return '"' + schema.replace("\"", "\"\"") + "\"." + table;
+    }
+
+    /** On MySQL they are catalogs. */
+    private List<String> schemasWithTable(Connection own) throws SQLException {
+        DatabaseMetaData server = own.getMetaData();
+        String name = JdbcOptions.partsOf(table).get(0);
+        if (!table.startsWith("\"") && server.storesUpperCaseIdentifiers()) {
+            name = name.toUpperCase(Locale.ROOT);
+        } else if (!table.startsWith("\"") && server.storesLowerCaseIdentifiers()) {
+            name = name.toLowerCase(Locale.ROOT);
+        }
+        List<String> schemas = new ArrayList<>();
+        try (ResultSet tables = server.getTables(null, null, name, null)) {
+            while (tables.next()) {
+                String schema = tables.getString("TABLE_SCHEM");
+                schemas.add(Objects.requireNonNullElse(schema == null ? tables.getString("TABLE_CAT") : schema, ""));
+            }
+        }
+        schemas.removeIf(String::isEmpty);
+        return schemas;
+    }
+
+    /** Empty also if there is no such table for this user. */
+    private static Set<String> versions(Connection connection, Dialect dialect, String table) throws SQLException {
+        Set<String> versions = new HashSet<>();
+        try (Statement statement = connection.createStatement()) {
+            statement.setMaxRows(VERSIONS_MAX);
+            try (ResultSet rows =
+                    statement.executeQuery("SELECT version FROM " + dialect.inSql(table) + " ORDER BY name DESC")) {
+                while (rows.next()) {
+                    versions.add(rows.getString(1));
+                }
+            }
+        } catch (SQLException failure) {
+            if (!SqlFailures.isOfDefinition(failure) && !NO_DATABASE.equals(failure.getSQLState())) {
+                throw failure;
+            }
+        }
+        return versions;
+    }
+}
