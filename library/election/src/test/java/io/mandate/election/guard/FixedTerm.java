@@ -35,6 +35,13 @@ public final class FixedTerm implements TermState {
         return TermAccess.of(new FixedTerm("billing", token, origin));
     }
 
+    /** The first term after election "billing" was moved to another store, under this name. */
+    public static Term moved(String election) {
+        long token = 5_000_000_000_000_001L;
+        TermOrigin origin = new TermOrigin(1, TermOrigin.writer(TermOrigin.COUNTER_MAX, -1), token, List.of("billing"));
+        return TermAccess.of(new FixedTerm(election, token, origin));
+    }
+
     /** Ends a term that {@link #of} made. */
     public static void end(Term term, TermEnd why) {
         ((FixedTerm) TermAccess.stateOf(term)).ended.complete(why);

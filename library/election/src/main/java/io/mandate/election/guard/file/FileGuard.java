@@ -155,8 +155,9 @@ public final class FileGuard implements Guard<FileDraft> {
 
     /**
      * The same file with another retention of {@linkplain #once operations}. Later writes drop the operations past
-     * either bound; a repetition after that runs again. All writers should use the same retention. The latest 16, or
-     * {@code count} if that is less, are kept whatever their age, because a clock may be wrong.
+     * either bound; a repetition after that runs again. An operation keeps the retention of the guard that did it, and
+     * only operations with that retention count against it. The latest 16, or {@code count} if that is less, are kept
+     * whatever their age, because a clock may be wrong.
      *
      * @param age a second to ten years, by the writers' wall clocks; by default 7 days
      * @param count 1 to 1,024; by default 256
@@ -228,7 +229,7 @@ public final class FileGuard implements Guard<FileDraft> {
     public <T extends @Nullable Object> T update(Term term, GuardedWork<FileDraft, T> work) {
         return untilFirst(term, present -> {
             FileDraft draft = new FileDraft(present);
-            T result = nested.run(term.token(), () -> work.run(draft));
+            T result = nested.run(term, () -> work.run(draft));
             return publication.publish(term, next(term, present, draft.take(), retained(present)))
                     ? new Done<>(result)
                     : null;
@@ -250,22 +251,22 @@ public final class FileGuard implements Guard<FileDraft> {
                 return shutsOutEarlierTerms(term, present) ? new Done<>(before.get()) : null;
             }
             FileDraft draft = new FileDraft(present);
-            String result = Guard.requireResult(operationId, nested.run(term.token(), () -> operation.run(draft)));
+            String result = Guard.requireResult(operationId, nested.run(term, () -> operation.run(draft)));
             Instant now = Instant.ofEpochMilli(options.clock().millis());
             List<CompletedOperation> operations = CompletedOperation.with(
-                    retained(present), new CompletedOperation(operationId, result, now), options.retentionCount());
+                    present.operations(), new CompletedOperation(operationId, result, now, options.retention()));
             return publication.publish(term, next(term, present, draft.take(), operations)) ? new Done<>(result) : null;
         });
     }
 
-    /** Writes the same content with this term's token; nothing if this term has written before. */
+    /** Writes the same content with this term's fence; nothing if this term has written before. */
     @Override
     public void fence(Term term) {
         untilFirst(term, present -> shutsOutEarlierTerms(term, present) ? new Done<>(true) : null);
     }
 
     private boolean shutsOutEarlierTerms(Term term, Revision present) throws IOException {
-        return present.token() == term.token()
+        return present.fence().equals(Fence.of(term))
                 || publication.publish(term, next(term, present, present.content(), retained(present)));
     }
 
@@ -273,19 +274,18 @@ public final class FileGuard implements Guard<FileDraft> {
     private Revision admit(Term term) throws IOException {
         term.requireValid(Duration.ZERO);
         Revision present = directory.newest();
-        new Fence(present.election(), present.token()).admit(path.toString(), term);
+        present.fence().admit(path.toString(), term);
         options.steps().accept(WriteStep.COMPARED);
         return present;
     }
 
     private static Revision next(
             Term term, Revision present, FileContent content, List<CompletedOperation> operations) {
-        return new Revision(present.version() + 1, term.token(), term.election(), operations, content);
+        return new Revision(present.version() + 1, Fence.of(term), operations, content);
     }
 
     private List<CompletedOperation> retained(Revision present) {
-        Instant oldest = options.clock().instant().minus(options.retentionAge());
-        return CompletedOperation.retained(present.operations(), oldest, options.retentionCount());
+        return CompletedOperation.retained(present.operations(), options.clock().instant(), options.retention());
     }
 
     private interface Write<R extends @Nullable Object> {
@@ -320,7 +320,7 @@ public final class FileGuard implements Guard<FileDraft> {
     }
 
     private <R extends @Nullable Object> R attempt(Term term, Write<R> write) {
-        nested.refuse(term.token());
+        nested.refuse(term);
         try {
             return write.done();
         } catch (Exception failed) {

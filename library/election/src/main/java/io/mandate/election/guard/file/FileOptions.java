@@ -52,6 +52,10 @@ record FileOptions(
         }
     }
 
+    CompletedOperation.Retention retention() {
+        return new CompletedOperation.Retention(retentionAge, retentionCount);
+    }
+
     FileOptions retention(Duration age, int count) {
         return new FileOptions(clock, age, count, plainCopy, versionsKept, steps);
     }

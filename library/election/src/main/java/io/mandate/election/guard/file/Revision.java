@@ -1,5 +1,7 @@
 package io.mandate.election.guard.file;
 
+import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.file.CompletedOperation.Retention;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,12 +32,13 @@ import org.jspecify.annotations.Nullable;
  * Hello, file!
  * </pre>
  *
- * @param election whose tokens these are; empty before the first write
+ * <p>The first operation on the disk is the {@link VersionNote}.
+ *
  * @param operations the latest ones, the oldest first
  */
-record Revision(long version, long token, String election, List<CompletedOperation> operations, FileContent content) {
+record Revision(long version, Fence fence, List<CompletedOperation> operations, FileContent content) {
     /** Before the first write. */
-    static final Revision NONE = new Revision(0, 0, "", List.of(), FileContent.EMPTY);
+    static final Revision NONE = new Revision(0, Fence.NONE, List.of(), FileContent.EMPTY);
 
     /** More than the largest head can have. A larger file was not written by a guard, and is not read into memory. */
     private static final int HEAD_BYTES_MAX = 8 << 20;
@@ -57,7 +60,7 @@ record Revision(long version, long token, String election, List<CompletedOperati
 
     /** From the first write on. */
     FileVersion asVersion() {
-        return new FileVersion(version, token, content);
+        return new FileVersion(version, fence.token(), content);
     }
 
     byte[] encoded() {
@@ -77,10 +80,11 @@ record Revision(long version, long token, String election, List<CompletedOperati
         ByteArrayOutputStream head = new ByteArrayOutputStream();
         line(head, FORMAT);
         line(head, "version " + version);
-        line(head, "token " + token);
-        line(head, "election " + bytes(election).length + " " + election);
-        line(head, "operations " + operations.size());
-        for (CompletedOperation operation : operations) {
+        line(head, "token " + fence.token());
+        line(head, "election " + bytes(fence.election()).length + " " + fence.election());
+        List<CompletedOperation> stored = VersionNote.stored(this);
+        line(head, "operations " + stored.size());
+        for (CompletedOperation operation : stored) {
             line(
                     head,
                     "operation " + operation.at().toEpochMilli() + " " + bytes(operation.id()).length + " "
@@ -157,7 +161,7 @@ record Revision(long version, long token, String election, List<CompletedOperati
             FileContent content = FileContent.of(Arrays.copyOfRange(file, at, file.length));
             require(check.equals(check(head, content)), "its content or head is not what the check sum was made of");
             require(version == expectedVersion, "it says that it is version " + version);
-            return new Revision(version, token, election, operations, content);
+            return VersionNote.read(version, election, token, operations, content);
         }
 
         private List<CompletedOperation> operations() {
@@ -168,7 +172,7 @@ record Revision(long version, long token, String election, List<CompletedOperati
                 Instant when = Instant.ofEpochMilli(number(' '));
                 int idBytes = length(' ');
                 int resultBytes = length('\n');
-                operations.add(new CompletedOperation(text(idBytes), text(resultBytes), when));
+                operations.add(new CompletedOperation(text(idBytes), text(resultBytes), when, Retention.DEFAULT));
                 expect("\n");
             }
             return operations;

@@ -1,5 +1,6 @@
 package io.mandate.election.guard.http;
 
+import io.mandate.election.guard.Fence;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -16,11 +17,14 @@ import java.util.regex.Pattern;
  * was lost whether its write took effect, even if others have written since. If its id is here, it did. If the version
  * that it was conditional on is here and its own id is not, it did not and never will.
  *
+ * <p>The id of a guarded write ends with the {@linkplain Fence#writer writer}. So a server needs to keep no further
+ * header, and the writer is gone when a release, whose ids are shorter, has written.
+ *
  * @param ids 1 to {@value #LENGTH_MAX}
  */
 record Lineage(List<String> ids) {
     /**
-     * 32 ids of 16 characters leave most of the 2 KB that S3 allows for metadata, and are more writes than pass while
+     * 32 ids of 20 characters leave most of the 2 KB that S3 allows for metadata, and are more writes than pass while
      * one answer is looked for.
      */
     static final int LENGTH_MAX = 32;
@@ -29,6 +33,11 @@ record Lineage(List<String> ids) {
 
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9_-]{1,32}(\\.[A-Za-z0-9_-]{1,32}){0,31}");
     private static final int ID_BYTES = 12;
+
+    private static final int RANDOM_CHARS = 12;
+    private static final int WRITER_CHARS = 8;
+    private static final Pattern NAMES_WRITER =
+            Pattern.compile(".{" + RANDOM_CHARS + "}[0-9a-z]{" + WRITER_CHARS + "}");
 
     Lineage {
         ids = List.copyOf(ids);
@@ -49,6 +58,12 @@ record Lineage(List<String> ids) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     }
 
+    /** Returns the id of a new write that stores this fence. */
+    static String id(Fence fence, RandomGenerator random) {
+        String writer = Long.toString(fence.writer(), Character.MAX_RADIX);
+        return id(randomBytes(random)).substring(0, RANDOM_CHARS) + "0".repeat(WRITER_CHARS - writer.length()) + writer;
+    }
+
     static byte[] randomBytes(RandomGenerator random) {
         byte[] bytes = new byte[ID_BYTES];
         random.nextBytes(bytes);
@@ -65,6 +80,13 @@ record Lineage(List<String> ids) {
 
     String latest() {
         return ids.get(0);
+    }
+
+    /** Returns the writer of the latest write. */
+    long writer() {
+        return NAMES_WRITER.matcher(latest()).matches()
+                ? Long.parseLong(latest().substring(RANDOM_CHARS), Character.MAX_RADIX)
+                : Fence.WRITER_UNKNOWN;
     }
 
     boolean contains(String id) {

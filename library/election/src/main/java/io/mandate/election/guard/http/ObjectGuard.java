@@ -1,6 +1,7 @@
 package io.mandate.election.guard.http;
 
 import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
@@ -180,7 +181,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
             if (present != null && before.isPresent()) {
                 results.add(before.get());
                 // The caller acts on the result: an earlier leader must not change what it is based on.
-                return present.object().token() == term.token() ? null : unchanged(present);
+                return present.fence().equals(Fence.of(term)) ? null : unchanged(present);
             }
             ObjectDraft draft = new ObjectDraft(present == null ? null : present.object());
             String result = Guard.requireResult(operationId, result(term, operation, draft));
@@ -208,7 +209,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
     }
 
     private WriteOperation changing(Term term, WriteOperation.Choice choice) {
-        nested().refuse(term.token());
+        nested().refuse(term);
         return new WriteOperation(term, object(), choice, options, jitter(), ids);
     }
 
@@ -235,7 +236,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
 
     private <T extends @Nullable Object> T result(Term term, GuardedWork<ObjectDraft, T> work, ObjectDraft draft) {
         try {
-            return nested().run(term.token(), () -> work.run(draft));
+            return nested().run(term, () -> work.run(draft));
         } catch (Exception failed) {
             throw GuardException.unchecked(name(), term, failed);
         }

@@ -1,5 +1,6 @@
 package io.mandate.election.guard.http;
 
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.spi.retry.Causes;
 import java.io.IOException;
@@ -230,10 +231,10 @@ final class ObjectWire {
                             + " same content cannot be told apart: use ETags.OF_CONTENT");
         }
         Optional<String> token = metadata(name, headers, options.tokenHeader());
-        Lineage lineage = metadata(name, headers, options.writesHeader())
+        Optional<Lineage> writes = metadata(name, headers, options.writesHeader())
                 .map(text -> Lineage.parse(text)
-                        .orElseThrow(() -> malformed(name, options.writesHeader(), text, "list of writes")))
-                .orElseGet(() -> Lineage.foreign(etag));
+                        .orElseThrow(() -> malformed(name, options.writesHeader(), text, "list of writes")));
+        Lineage lineage = writes.orElseGet(() -> Lineage.foreign(etag));
         boolean stamped = Stamp.isOn(stored, lineage.latest());
         byte[] content = stamped ? unpack(name, stored) : stored;
         if (content.length > options.contentBytesMax()) {
@@ -246,7 +247,7 @@ final class ObjectWire {
                 .orElse("");
         return new Version(
                 new StoredObject(Content.owning(content).as(type), etag, number),
-                election,
+                new Fence(election, number, writes.map(Lineage::writer).orElse(Fence.WRITER_NOT_KEPT)),
                 lineage,
                 operations(name, headers, stored, stamped));
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * phase      reply              next
- * READING    object, none       larger token: stale. Not the version that the writer expects: conflict.
+ * READING    object, none       the fence refuses: stale. Not the version that the writer expects: conflict.
  *                               Else SENDING, on the condition that this version is still the current one
  * SENDING    stored             written; LEARNING if the server did not say the ETag
  * SENDING    condition failed   CHECKING
@@ -163,7 +163,7 @@ final class WriteOperation
         ObjectGuard.requireSize(next.content(), options);
         term.requireValid(Duration.ZERO);
         String etag = object == null ? null : object.etag();
-        Lineage longer = lineage.then(Lineage.id(Lineage.randomBytes(ids)));
+        Lineage longer = lineage.then(Lineage.id(fence, ids));
         attempt =
                 new Attempt(lineage, new ObjectRequest.Upload(next.content(), next.operations(), fence, longer, etag));
         inDoubt = false;

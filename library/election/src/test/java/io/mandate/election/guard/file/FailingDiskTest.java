@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.OutcomeUnknownException;
 import java.io.File;
@@ -37,7 +38,7 @@ class FailingDiskTest {
                     beforeItFails.create(link, existing);
                     throw new FileSystemException(link.toString(), null, "Input/output error");
                 });
-        return publication.publish(TERM, new Revision(1, 1, TERM.election(), List.of(), FileContent.of(new byte[1])));
+        return publication.publish(TERM, new Revision(1, Fence.of(TERM), List.of(), FileContent.of(new byte[1])));
     }
 
     @Test

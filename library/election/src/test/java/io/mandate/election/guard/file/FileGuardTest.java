@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
@@ -294,6 +295,65 @@ class FileGuardTest {
         assertThat(once(few, "a", "second")).isEqualTo("second");
     }
 
+    @Test
+    void aGuardKeepsTheOperationsOfOneWithALongerRetention() {
+        SettableClock clock = new SettableClock();
+        FileGuard any = FileGuard.at(path, FilesForTests.options(clock)).withoutPlainCopy();
+        FileGuard monthly = any.retention(Duration.ofDays(400), 4);
+        FileGuard many = any.retention(Duration.ofDays(1), 64);
+        FileGuard frequent = any.retention(Duration.ofDays(1), 2);
+        once(monthly, "invoice", "first");
+        clock.pass(Duration.ofDays(31));
+        once(many, "order", "first");
+        for (int i = 0; i <= FileOptions.RETENTION_COUNT_MIN; i++) {
+            once(frequent, "reminder " + i, "first");
+        }
+
+        assertThat(once(monthly, "invoice", "second")).isEqualTo("first");
+        assertThat(once(many, "order", "second")).isEqualTo("first");
+        assertThat(once(frequent, "reminder 0", "second")).isEqualTo("second");
+    }
+
+    @Test
+    void operationsOfSeveralRetentionsThatDoNotFitAVersionAreDroppedAsTheyEnd() {
+        List<CompletedOperation> done = new java.util.ArrayList<>();
+        for (int i = 0; i < 2 * FileOptions.RETENTION_COUNT_MAX; i++) {
+            done.add(new CompletedOperation(
+                    "operation " + i,
+                    "r".repeat(Guard.RESULT_BYTES_MAX),
+                    java.time.Instant.EPOCH,
+                    new CompletedOperation.Retention(Duration.ofDays(2 - i % 2), FileOptions.RETENTION_COUNT_MAX)));
+        }
+        CompletedOperation next = done.remove(done.size() - 1);
+
+        List<CompletedOperation> kept = CompletedOperation.with(done, next);
+
+        assertThat(kept).contains(done.get(0), next).doesNotContain(done.get(1));
+        Revision full = new Revision(1, new Fence("billing", 5), kept, FileContent.EMPTY);
+        assertThat(Revision.decode(full.encoded(), 1, path)).isEqualTo(full);
+    }
+
+    @Test
+    void anotherTermWithTheSameTokenIsRefusedAlsoWithinTheWorkOfTheFirst() {
+        Term first = FixedTerm.ofCounter(1, 5, 1);
+        file.fence(first);
+        file.update(first, draft -> {
+            assertThatThrownBy(() -> file.fence(FixedTerm.ofCounter(1, 5, 2))).isInstanceOf(StaleTokenException.class);
+            return draft.write("first");
+        });
+        assertThatThrownBy(() -> file.fence(FixedTerm.ofCounter(2, 6, 1))).isInstanceOf(StaleTokenException.class);
+        assertThat(present().text()).isEqualTo("first");
+    }
+
+    @Test
+    void aMoveKeepsTheOperationsAndShutsOutTheFormerElection() {
+        Term old = FixedTerm.ofCounter(1, 5, 1);
+        file.once(old, "invoice", writing("one", "first"));
+        assertThat(file.once(FixedTerm.moved("accounts"), "invoice", writing("two", "second")))
+                .isEqualTo("first");
+        assertThatThrownBy(() -> file.fence(old)).isInstanceOf(WrongElectionException.class);
+    }
+
     /** A machine without a battery begins at 1970; another's clock may have been set to the next century. */
     @Test
     void whatWasDoneLastIsRememberedWhateverTheClocksOfTwoLeadersSay() {
@@ -423,10 +483,11 @@ class FileGuardTest {
             operations.add(new CompletedOperation(
                     "\u4e16".repeat(Guard.NAME_CHARS_MAX),
                     "r".repeat(Guard.RESULT_BYTES_MAX),
-                    java.time.Instant.ofEpochMilli(i)));
+                    java.time.Instant.ofEpochMilli(i),
+                    new CompletedOperation.Retention(Duration.ofDays(1), FileOptions.RETENTION_COUNT_MAX)));
         }
-        Revision largest =
-                new Revision(1, 5, "billing", operations, FileContent.of(new byte[FileGuard.CONTENT_BYTES_MAX]));
+        Revision largest = new Revision(
+                1, new Fence("billing", 5), operations, FileContent.of(new byte[FileGuard.CONTENT_BYTES_MAX]));
         assertThat(Revision.decode(largest.encoded(), 1, path)).isEqualTo(largest);
         many.write(FixedTerm.of(5), 0, new byte[FileGuard.CONTENT_BYTES_MAX]);
         assertThat(present().bytes()).hasSize(FileGuard.CONTENT_BYTES_MAX);

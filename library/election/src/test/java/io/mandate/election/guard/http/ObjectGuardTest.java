@@ -82,6 +82,28 @@ class ObjectGuardTest {
     }
 
     @Test
+    void anotherTermWithTheSameTokenIsRefusedAlsoWithinTheWorkOfTheFirst() {
+        Term first = FixedTerm.ofCounter(1, 5, 1);
+        guard.update(first, ObjectGuardTest::plusOne);
+        guard.update(first, draft -> {
+            assertThatThrownBy(() -> guard.fence(FixedTerm.ofCounter(1, 5, 2))).isInstanceOf(StaleTokenException.class);
+            return plusOne(draft);
+        });
+        assertThatThrownBy(() -> guard.fence(FixedTerm.ofCounter(2, 6, 1))).isInstanceOf(StaleTokenException.class);
+        assertThat(guard.read().orElseThrow().content().utf8()).isEqualTo("2");
+    }
+
+    @Test
+    void aMoveKeepsTheOperationsAndShutsOutTheFormerElection() {
+        Term old = FixedTerm.ofCounter(1, 5, 1);
+        guard.once(old, "invoice", draft -> "first");
+        Term moved = FixedTerm.moved("accounts");
+        assertThat(guard.once(moved, "invoice", draft -> "second")).isEqualTo("first");
+        guard.fence(moved);
+        assertThatThrownBy(() -> guard.fence(old)).isInstanceOf(WrongElectionException.class);
+    }
+
+    @Test
     void whatWasWrittenIsReadWithItsTypeAndToken() throws Exception {
         assertThat(guard.read()).isEmpty();
 

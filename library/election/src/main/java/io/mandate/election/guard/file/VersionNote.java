@@ -1,0 +1,75 @@
+package io.mandate.election.guard.file;
+
+import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.file.CompletedOperation.Retention;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The writer of a version, and the retentions of its operations. The released readers refuse any line that they do not
+ * know, so these travel as the first operation, under an id that no caller can use. Its result has lines whose fields
+ * are separated by tabs; unknown lines are skipped.
+ *
+ * <pre>
+ * writer     42  33554439                       the version that the note was written with, and its writer
+ * retention  34560000000  1024  invoice-7  …    milliseconds, count, ids; none for the default retention
+ * </pre>
+ *
+ * <p>A release copies the note into its own versions, whose numbers show that the writer is not theirs. It never drops
+ * the note for its age, and drops it before any operation for their count.
+ */
+final class VersionNote {
+    private static final String ID = "\tmandate";
+    private static final Instant NEVER_OLD = Instant.parse("9999-01-01T00:00:00Z");
+
+    private VersionNote() {}
+
+    /** Returns the operations of a version as they are stored: after the note, if a term has written the version. */
+    static List<CompletedOperation> stored(Revision revision) {
+        if (revision.version() == 0) {
+            return revision.operations();
+        }
+        Map<Retention, List<String>> ids = new LinkedHashMap<>();
+        revision.operations().stream()
+                .filter(operation -> !operation.retention().equals(Retention.DEFAULT))
+                .forEach(operation -> ids.computeIfAbsent(operation.retention(), first -> new ArrayList<>())
+                        .add(operation.id()));
+        List<String> lines = new ArrayList<>();
+        lines.add("writer\t" + revision.version() + "\t" + revision.fence().writer());
+        ids.forEach((retention, its) -> lines.add(
+                "retention\t" + retention.age().toMillis() + "\t" + retention.count() + "\t" + String.join("\t", its)));
+        List<CompletedOperation> stored = new ArrayList<>();
+        stored.add(new CompletedOperation(ID, String.join("\n", lines), NEVER_OLD, Retention.DEFAULT));
+        stored.addAll(revision.operations());
+        return stored;
+    }
+
+    /** Returns the version that has these fields and {@link #stored} operations. */
+    static Revision read(
+            long version, String election, long token, List<CompletedOperation> stored, FileContent content) {
+        boolean noted = !stored.isEmpty() && stored.get(0).id().equals(ID);
+        long writer = version == 0 ? Fence.NONE.writer() : Fence.WRITER_UNKNOWN;
+        Map<String, Retention> retentions = new HashMap<>();
+        for (String line : (noted ? stored.get(0).result() : "").split("\n", -1)) {
+            List<String> fields = List.of(line.split("\t", -1));
+            if (fields.size() >= 3 && line.startsWith("writer\t" + version + "\t")) {
+                writer = Long.parseLong(fields.get(2));
+            } else if (fields.size() >= 3 && fields.get(0).equals("retention")) {
+                Retention retention = new Retention(
+                        Duration.ofMillis(Long.parseLong(fields.get(1))), Integer.parseInt(fields.get(2)));
+                fields.subList(3, fields.size()).forEach(id -> retentions.put(id, retention));
+            }
+        }
+        List<CompletedOperation> operations = stored.stream()
+                .skip(noted ? 1 : 0)
+                .map(done -> new CompletedOperation(
+                        done.id(), done.result(), done.at(), retentions.getOrDefault(done.id(), Retention.DEFAULT)))
+                .toList();
+        return new Revision(version, new Fence(election, token, writer), operations, content);
+    }
+}
