@@ -4,6 +4,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.mandate.bench.SideBySide;
+import io.mandate.bench.guards.FirstGuardedWrite;
+import io.mandate.bench.guards.WriteCost;
 import io.mandate.bench.page.Findings;
 import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
@@ -96,6 +98,8 @@ final class PagePart {
             case "zookeeper" -> leaderless(StoreKind.ZOOKEEPER, Library.CURATOR);
             case "kubernetes" -> leaderless(StoreKind.KUBERNETES, Library.FABRIC8);
             case "etcd" -> leaderless(StoreKind.ETCD, Library.JETCD);
+            case "first-write" -> FirstGuardedWrite.measure(findings, smoke ? 4 : 20, smoke ? 1 : 4, directory);
+            case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 40, directory);
             case "run" -> {
                 for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {
                     Supervisor.measure(findings, store, smoke ? 1 : 5, directory);

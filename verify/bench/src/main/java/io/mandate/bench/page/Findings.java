@@ -50,6 +50,10 @@ public final class Findings {
         notes.add(sentence);
     }
 
+    synchronized boolean isEmpty() {
+        return samples.isEmpty();
+    }
+
     synchronized List<String> notes() {
         return List.copyOf(notes);
     }

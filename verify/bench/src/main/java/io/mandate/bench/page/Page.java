@@ -11,14 +11,21 @@ import io.mandate.verify.report.Template;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Fills each place of the resource {@code performance.template} with a table, its plot and its notes. */
+/**
+ * Fills each place of the resource {@code performance.template} with a table, its plot and its notes. A place whose
+ * parts have no results keeps what the earlier page has there.
+ */
 final class Page {
     private static final List<String> PARTS = List.of(
             "mandate",
@@ -26,6 +33,8 @@ final class Page {
             "zookeeper",
             "kubernetes",
             "etcd",
+            "first-write",
+            "write-cost",
             "run",
             "resets",
             "store",
@@ -45,6 +54,10 @@ final class Page {
             "fabric8 on Kubernetes",
             "jetcd on etcd",
             "advisory lock on PostgreSQL");
+
+    private interface Section {
+        String markdown() throws IOException;
+    }
 
     private record Line(String label, Metric metric) {}
 
@@ -66,9 +79,16 @@ final class Page {
 
     private final Map<String, Findings> parts = new LinkedHashMap<>();
     private final Path docs;
+    private final Template template = Template.of(Page.class, "/performance.template");
+    private final EarlierPage earlier;
+    private final Map<String, String> places = new HashMap<>();
+
+    /** The parts whose figures are those of the earlier page. */
+    private final Set<String> kept = new HashSet<>();
 
     private Page(Path results, Path docs) throws IOException {
         this.docs = docs;
+        this.earlier = EarlierPage.read(docs.resolve("performance.md"));
         for (String part : PARTS) {
             parts.put(part, Findings.read(results.resolve(part + ".json")));
         }
@@ -81,28 +101,27 @@ final class Page {
 
     private void write() throws IOException {
         Files.createDirectories(docs.resolve("images"));
-        Map<String, String> sections = Map.of(
-                "leaderless", leaderless(),
-                "run", run(),
-                "resets", living("resets", "control", "ms", "resets", "deposed leaders"),
-                "endurance",
-                        living(
-                                "endurance",
-                                "restart",
-                                "s",
-                                "minutes",
-                                "abrupt stops",
-                                "orderly stops",
-                                "writes",
-                                "failed writes",
-                                "deposed leaders"),
-                "store", store(),
-                "four-cores", fourCores(),
-                "growth", growth(),
-                "runs", runs());
-        Files.writeString(
-                docs.resolve("performance.md"),
-                Template.of(Page.class, "/performance.template").fill(sections));
+        fill("leaderless", this::leaderless, "mandate", "postgresql", "zookeeper", "kubernetes", "etcd");
+        fill("first-write", this::firstWrite, "first-write");
+        fill("write-cost", this::writeCost, "write-cost");
+        fill("run", this::run, "run");
+        fill("resets", () -> living("resets", "control", "ms", "resets", "deposed leaders"), "resets");
+        fill("endurance", this::endurance, "endurance");
+        fill("store", this::store, "store");
+        fill("four-cores", this::fourCores, "four-cores");
+        fill("growth", this::growth, "growth");
+        places.put("runs", runs());
+        Files.writeString(docs.resolve("performance.md"), template.fill(places));
+    }
+
+    private void fill(String place, Section section, String... names) throws IOException {
+        Optional<String> before = earlier.place(template, place);
+        if (before.isPresent() && Stream.of(names).allMatch(name -> part(name).isEmpty())) {
+            places.put(place, before.get());
+            kept.addAll(List.of(names));
+        } else {
+            places.put(place, section.markdown());
+        }
     }
 
     /** Writes the plot, and returns the Markdown that shows it. Without samples there is neither that nor a file. */
@@ -149,6 +168,47 @@ final class Page {
     private static String bounded(String figures) {
         String bound = show((double) Ending.MILLIS_MAX, "");
         return figures.replace(bound, "≥ " + bound);
+    }
+
+    private String firstWrite() {
+        Table table = new Table("fault", "until the term begins", "from then until the commit", "failed writes");
+        Findings found = part("first-write");
+        for (Ending ending : List.of(Ending.KILL, Ending.HOST_LOST)) {
+            table.row(
+                    ending == Ending.KILL ? ending.title : "freeze (SIGSTOP)",
+                    found.series(ending.title, "term").summary("TTLs"),
+                    bounded(found.series(ending.title, "commit").summary("ms")),
+                    show(found.series(ending.title, "failed writes").median(), ""));
+        }
+        return table.markdownOfFigures() + notes("first-write");
+    }
+
+    private String writeCost() {
+        Findings found = part("write-cost");
+        Table table = new Table("database", "write", found.fact("release").orElse("release"), "this build", "ratio");
+        for (String server : List.of("PostgreSQL", "PostgreSQL without fsync", "MariaDB")) {
+            for (String kind : List.of("update", "once", "enter")) {
+                String subject = server + ", " + kind;
+                table.row(
+                        server,
+                        "`" + kind + "`",
+                        compared(found.series(subject, "released"), found.series(subject, "present"), "ms"));
+            }
+        }
+        return table.markdownOfFigures();
+    }
+
+    private String endurance() {
+        return living(
+                "endurance",
+                "restart",
+                "s",
+                "minutes",
+                "abrupt stops",
+                "orderly stops",
+                "writes",
+                "failed writes",
+                "deposed leaders");
     }
 
     private String run() {
@@ -227,7 +287,7 @@ final class Page {
 
     private String runs() {
         Table table = new Table("part", "commit", "day", "machine", "minutes", "load average");
-        List<String> machines = facts("machine");
+        List<String> machines = facts("machine", "Machine \\d+");
         parts.forEach((name, part) -> table.row(
                 "`" + name + "`",
                 part.fact("commit")
@@ -238,17 +298,24 @@ final class Page {
                                         + machines.indexOf(part.fact("machine").orElseThrow())),
                                 show(part.series("run", "minutes").median(), ""),
                                 part.series("run", "load").summary("")))
-                        .orElse(Stream.of(Series.MISSING, "", "", "", ""))));
+                        .orElseGet(() -> earlierRun(name))));
         return table.markdownOfFigures()
                 + list(Stream.concat(
                         machines.stream()
                                 .map(machine -> "Machine " + (1 + machines.indexOf(machine)) + ": " + machine + "."),
-                        facts("versions").stream().map(versions -> "Versions: " + versions + ".")));
+                        facts("versions", "Versions").stream().map(versions -> "Versions: " + versions + ".")));
     }
 
-    private List<String> facts(String name) {
-        return parts.values().stream()
-                .flatMap(part -> part.fact(name).stream())
+    private Stream<String> earlierRun(String part) {
+        List<String> cells = earlier.row("`" + part + "`");
+        return kept.contains(part) && cells.size() > 1 ? cells.stream() : Stream.of(Series.MISSING, "", "", "", "");
+    }
+
+    /** Those of the earlier page come first, because the rows that are kept refer to them by number. */
+    private List<String> facts(String name, String earlierLabel) {
+        return Stream.concat(
+                        kept.isEmpty() ? Stream.<String>empty() : earlier.items(earlierLabel).stream(),
+                        parts.values().stream().flatMap(part -> part.fact(name).stream()))
                 .distinct()
                 .toList();
     }

@@ -27,4 +27,39 @@ class PageTest {
                 .doesNotContain("performance-store.svg", "NaN", "{{");
         assertThat(directory.resolve("images/performance-leaderless.svg")).exists();
     }
+
+    @Test
+    void aPartIsAddedToTheFiguresOfTheEarlierPage(@TempDir Path directory) throws IOException {
+        Path page = directory.resolve("performance.md");
+        Findings etcd = measured("aaaaaaaa", "small");
+        etcd.add("jetcd on etcd", Ending.KILL.title, 400);
+        etcd.write(directory.resolve("etcd.json"));
+        Findings cost = measured("bbbbbbbb", "large");
+        cost.add("MariaDB, once", "released", 1.0);
+        cost.add("MariaDB, once", "present", 1.05);
+        cost.write(directory.resolve("write-cost.json"));
+        Page.main(directory.toString(), directory.toString());
+        String fromAll = Files.readString(page);
+        Files.delete(page);
+        Files.delete(directory.resolve("write-cost.json"));
+        Page.main(directory.toString(), directory.toString());
+
+        Files.delete(directory.resolve("etcd.json"));
+        cost.write(directory.resolve("write-cost.json"));
+        Page.main(directory.toString(), directory.toString());
+
+        assertThat(Files.readString(page))
+                .isEqualTo(fromAll)
+                .contains("400; 400 ms (1)", "| MariaDB | `once` | 1 ms | 1.05 ms | 1.05 |", "Machine 2: large.");
+        assertThat(directory.resolve("images/performance-leaderless.svg")).exists();
+    }
+
+    private static Findings measured(String commit, String machine) {
+        Findings findings = new Findings();
+        findings.fact("commit", commit);
+        findings.fact("day", "2026-01-01");
+        findings.fact("machine", machine);
+        findings.fact("versions", "library 1.0, ".repeat(12) + "other 2.0");
+        return findings;
+    }
 }

@@ -1,0 +1,81 @@
+package io.mandate.bench.guards;
+
+import io.mandate.election.Election;
+import io.mandate.election.Term;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.Stores;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * A candidate that commits one guarded write in each term, and then stays inside a second one. It prints each step with
+ * {@link System#nanoTime}, which on Linux is the same clock in all processes.
+ */
+final class StuckWriter {
+    /** The default. */
+    static final Duration TTL = Duration.ofSeconds(10);
+
+    private final String name;
+    private final JdbcGuard guard;
+
+    private StuckWriter(String name, JdbcGuard guard) {
+        this.name = name;
+        this.guard = guard;
+    }
+
+    /** The arguments are the URL of PostgreSQL, and the name of the election, the resource and the row. */
+    public static void main(String[] arguments) throws Exception {
+        PGSimpleDataSource database = new PGSimpleDataSource();
+        database.setUrl(arguments[0]);
+        JdbcGuard guard = JdbcGuard.on(database).resource(arguments[1]).build();
+        guard.createTables();
+        try (LeaseStore store = Stores.open(arguments[0]);
+                Election election =
+                        Election.on(store).name(arguments[1]).ttl(TTL).join()) {
+            report("joined");
+            election.runWhileLeading(new StuckWriter(arguments[1], guard)::lead);
+        }
+    }
+
+    private static void report(String step) {
+        long nanos = System.nanoTime();
+        System.out.println(step + " " + nanos);
+    }
+
+    private void lead(Term term) {
+        // Printed after the write, so that the output is no part of the measured time.
+        long beganNanos = System.nanoTime();
+        while (!commits(term)) {
+            report("failed");
+        }
+        report("committed");
+        System.out.println("began " + beganNanos);
+        guard.update(term, connection -> {
+            count(connection);
+            report("inside");
+            return term.ended().get();
+        });
+    }
+
+    private boolean commits(Term term) {
+        try {
+            return guard.update(term, this::count) == 1;
+        } catch (GuardException failed) {
+            System.err.println(name + ": " + failed.getMessage());
+            return false;
+        }
+    }
+
+    private int count(Connection connection) throws SQLException {
+        try (PreparedStatement upsert = connection.prepareStatement(
+                "INSERT INTO counter VALUES (?, 1) ON CONFLICT (name) DO UPDATE SET writes = counter.writes + 1")) {
+            upsert.setString(1, name);
+            return upsert.executeUpdate();
+        }
+    }
+}
