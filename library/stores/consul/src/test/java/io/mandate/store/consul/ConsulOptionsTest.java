@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsulOptionsTest {
     private static final ConsulOptions OPTIONS = ConsulOptions.of(URI.create("http://localhost:8500"));
+    private static final ConsulOptions WITH_TIMEOUT = OPTIONS.withTimeout(ConsulOptions.TIMEOUT_DEFAULT);
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost:8500", "consul://localhost:8500", "http://localhost:8500/v1", "http:///", "/"})
@@ -70,15 +71,16 @@ class ConsulOptionsTest {
                 Map.of("CONSUL_HTTP_TOKEN", "secret", "CONSUL_DATACENTER", "dc2", "CONSUL_NAMESPACE", "team"));
 
         assertThat(provider.options("consul://localhost:8500", ConsulOptions.TIMEOUT_DEFAULT))
-                .isEqualTo(OPTIONS.withToken("secret").withDatacenter("dc2").withNamespace("team"));
+                .isEqualTo(
+                        WITH_TIMEOUT.withToken("secret").withDatacenter("dc2").withNamespace("team"));
     }
 
     @Test
     void theEnvironmentNamesAPartitionAndAFileForATokenThatItLacks() {
         assertThat(optionsOf(Map.of("CONSUL_HTTP_TOKEN_FILE", "token", "CONSUL_PARTITION", "east")))
-                .isEqualTo(OPTIONS.withTokenFile(Path.of("token")).withPartition("east"));
+                .isEqualTo(WITH_TIMEOUT.withTokenFile(Path.of("token")).withPartition("east"));
         assertThat(optionsOf(Map.of("CONSUL_HTTP_TOKEN_FILE", "token", "CONSUL_HTTP_TOKEN", "secret")))
-                .isEqualTo(OPTIONS.withToken("secret"));
+                .isEqualTo(WITH_TIMEOUT.withToken("secret"));
     }
 
     private static ConsulOptions optionsOf(Map<String, String> environment) {

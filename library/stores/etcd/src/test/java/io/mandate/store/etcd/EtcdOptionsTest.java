@@ -18,7 +18,11 @@ class EtcdOptionsTest {
 
         assertThat(options)
                 .isEqualTo(new EtcdOptions(
-                        List.of("http://127.0.0.1:1001"), EtcdOptions.REQUEST_TIMEOUT_DEFAULT, 0, EtcdSecurity.NONE));
+                        List.of("http://127.0.0.1:1001"),
+                        EtcdOptions.REQUEST_TIMEOUT_DEFAULT,
+                        0,
+                        EtcdSecurity.NONE,
+                        true));
         assertThat(derived)
                 .isEqualTo(new EtcdOptions(options.endpoints(), Duration.ofSeconds(9), 3, EtcdSecurity.NONE));
     }
