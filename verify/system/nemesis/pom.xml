@@ -48,6 +48,10 @@
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-store-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-store-zookeeper</artifactId>
     </dependency>
     <dependency>

@@ -1,6 +1,7 @@
 package io.mandate.verify.nemesis;
 
 import io.mandate.verify.nemesis.application.Applications;
+import io.mandate.verify.nemesis.application.Changes;
 import io.mandate.verify.nemesis.application.Soak;
 import io.mandate.verify.nemesis.cluster.Clusters;
 import io.mandate.verify.nemesis.report.Report;
@@ -32,7 +33,10 @@ public final class Nemesis {
     private static List<Result> run(Path results, Path scratch, String command, List<String> words) throws Exception {
         return switch (command) {
             case "clusters" -> Clusters.run(words.get(0), seeds(words), results, scratch);
-            case "applications" -> Applications.run(words.get(0), seeds(words), results, scratch);
+            case "applications" ->
+                words.get(0).startsWith(Changes.NAME)
+                        ? Changes.run(words.get(0), seeds(words), results, scratch)
+                        : Applications.run(words.get(0), seeds(words), results, scratch);
             case "soak" -> List.of(Soak.run(Long.parseLong(words.get(0)), results, scratch));
             case "simulations" -> Simulations.sweep(words.get(0), seeds(words), results);
             case "mistakes" -> List.of(Simulations.countMistakes(words, results));

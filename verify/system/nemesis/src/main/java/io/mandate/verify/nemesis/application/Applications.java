@@ -26,16 +26,18 @@ public final class Applications {
     private static final int LEAD_MILLIS_MAX = 1_000;
 
     private final Setup setup;
+    private final Build build;
     private final Path scratch;
     private @Nullable Stage stage;
 
-    private Applications(Setup setup, Path scratch) {
+    private Applications(Setup setup, Build build, Path scratch) {
         this.setup = setup;
+        this.build = build;
         this.scratch = scratch;
     }
 
     public static List<Result> run(String name, Seeds seeds, Path results, Path scratch) throws IOException {
-        Applications run = new Applications(Setup.named(name), scratch);
+        Applications run = new Applications(Setup.named(name), Build.ofRun(name), scratch);
         List<Result> all = new ArrayList<>();
         try {
             for (long seed : seeds.all()) {
@@ -109,7 +111,7 @@ public final class Applications {
         Stage present = stage();
         Journal journal = new Journal(result, directory);
         SplittableRandom random = new SplittableRandom(seed).split();
-        try (Fleet fleet = new Fleet(present, "seed-" + seed, directory, journal)) {
+        try (Fleet fleet = new Fleet(present, present.deployment(build, "seed-" + seed), directory, journal)) {
             fleet.awaitStart();
             List<Outage> outages = new ArrayList<>();
             for (List<Fault> round : plan(seed, setup)) {

@@ -2,12 +2,19 @@ package io.mandate.verify.nemesis.application;
 
 import static io.mandate.testkit.Eventually.holdsWithin;
 
+import io.mandate.fixtures.PostgresReplicas;
 import io.mandate.fixtures.ServedStore;
 import io.mandate.testkit.LossyProxy;
 import io.mandate.testkit.LossyProxy.Side;
+import io.mandate.verify.nemesis.worker.Ledgers;
+import io.mandate.verify.nemesis.worker.Worker;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 
 /** What can happen to an instance, or to its store. */
 enum Fault {
@@ -15,13 +22,15 @@ enum Fault {
     KILL,
     CUT_OFF_FROM_STORE,
     CUT_OFF_FROM_ALL,
+    PAUSE_IN_TRANSACTION,
     CLOCK_JUMPS,
     STORE_FAILS_OVER,
     RESET_BOTH_SIDES,
     RESET_CLIENT_SIDE,
     RESET_STORE_SIDE;
 
-    static final List<Fault> OF_PROCESSES = List.of(PAUSE, KILL, CUT_OFF_FROM_STORE, CUT_OFF_FROM_ALL);
+    static final List<Fault> OF_PROCESSES =
+            List.of(PAUSE, KILL, CUT_OFF_FROM_STORE, CUT_OFF_FROM_ALL, PAUSE_IN_TRANSACTION);
 
     /** A pair begins with one of these. */
     static final List<Fault> OF_SURROUNDINGS = List.of(CLOCK_JUMPS, STORE_FAILS_OVER);
@@ -41,6 +50,13 @@ enum Fault {
                 yield () -> {
                     victim.process().resume();
                     return true;
+                };
+            }
+            case PAUSE_IN_TRANSACTION -> {
+                boolean inside = pauseWhileItWrites(fleet.stage.database().getPostgresDatabase(), victim);
+                yield () -> {
+                    victim.process().resume();
+                    return inside;
                 };
             }
             case KILL -> {
@@ -69,6 +85,28 @@ enum Fault {
             case RESET_CLIENT_SIDE -> reset(fleet, victim, Side.CLIENT);
             case RESET_STORE_SIDE -> reset(fleet, victim, Side.SERVER);
         };
+    }
+
+    /** Locks the ledgers until the victim's insert waits, and so holds its fence. Returns whether it has come. */
+    private static boolean pauseWhileItWrites(DataSource database, Instance victim) throws SQLException {
+        String waiting = "pg_stat_activity WHERE wait_event_type = 'Lock' AND application_name = '" + victim.name
+                + "' AND query LIKE '%" + Ledgers.markOf(Ledgers.TABLE) + "%'";
+        try (Connection connection = database.getConnection();
+                Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            statement.execute("LOCK ledger IN EXCLUSIVE MODE");
+            boolean inside = holdsWithin(Worker.TTL, () -> hasRows(database, waiting));
+            victim.process().suspend();
+            return inside;
+        }
+    }
+
+    private static boolean hasRows(DataSource database, String rows) {
+        try {
+            return PostgresReplicas.count(database, rows) > 0;
+        } catch (SQLException failed) {
+            throw new IllegalStateException(failed);
+        }
     }
 
     private static Injected reset(Fleet fleet, Instance victim, Side... sides) {

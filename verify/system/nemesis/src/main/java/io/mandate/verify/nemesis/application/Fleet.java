@@ -8,6 +8,7 @@ import io.mandate.verify.nemesis.rig.Programs;
 import io.mandate.verify.nemesis.worker.Ledgers;
 import io.mandate.verify.nemesis.worker.Worker;
 import io.mandate.verify.process.ProcessCluster;
+import io.mandate.verify.process.ServerProcess;
 import io.mandate.verify.result.Result;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,15 +16,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Three instances that work on the ledgers of one scenario. */
 final class Fleet implements Closeable {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
-    /** Ten TTLs: this judges whether the work goes on, and not how soon. */
-    static final Duration PROGRESS_TIMEOUT = Worker.TTL.multipliedBy(10);
+    /** Four TTLs: this judges whether the work goes on, and not how soon. */
+    static final Duration PROGRESS_TIMEOUT = Worker.TTL.multipliedBy(4);
 
     final Stage stage;
     final Journal journal;
@@ -33,15 +36,16 @@ final class Fleet implements Closeable {
     private final Events events;
 
     /** Deletes what an interrupted run has left in the directory. */
-    Fleet(Stage stage, String scenario, Path directory, Journal journal) throws IOException {
+    Fleet(Stage stage, Deployment first, Path directory, Journal journal) throws IOException {
         this.stage = stage;
         this.journal = journal;
         Path own = directory.resolve("instances").toAbsolutePath();
         Programs.run("rm", "-rf", own);
-        this.ledgers = new Ledgers(stage.database().getPostgresDatabase(), scenario, Files.createDirectories(own));
+        this.ledgers = new Ledgers(
+                stage.database().getPostgresDatabase(), first.place().election(), Files.createDirectories(own));
         this.events = new Events(own);
         for (String name : NAMES) {
-            instances.add(new Instance(name, stage, ledgers));
+            instances.add(new Instance(name, stage, ledgers, first));
         }
     }
 
@@ -54,7 +58,19 @@ final class Fleet implements Closeable {
         requireProgress("at the start");
     }
 
+    /** Replaces an instance as a rolling deployment does, which waits until the new process is ready. */
+    void deploy(Instance instance, Deployment deployment) {
+        journal.note(instance + " gets " + deployment);
+        instance.restart(deployment);
+        ServerProcess process = instance.process();
+        if (!holdsWithin(ProcessCluster.READY_TIMEOUT, () -> process.logContains(Worker.JOINED))) {
+            throw new IllegalStateException(instance + " has not joined: see " + process.logFile());
+        }
+        journal.note(instance + " has joined");
+    }
+
     Instance lastWriterOf(String resource) {
+        events.readOn();
         String id = events.of(resource).lastAcknowledged().orElse(NAMES.get(0));
         return instances.get(NAMES.indexOf(Testimony.instanceOf(id)));
     }
@@ -76,6 +92,14 @@ final class Fleet implements Closeable {
         }
     }
 
+    /** Waits until the job has run the slot of the present second, and so rests. Returns whether that has happened. */
+    boolean awaitJobOnTime() {
+        return holdsWithin(PROGRESS_TIMEOUT, () -> {
+            events.readOn();
+            return events.of(Ledgers.RUNS).latestSlotSecond >= Instant.now().getEpochSecond();
+        });
+    }
+
     private List<String> stalled(long sinceNanos) {
         events.readOn();
         return stage.setup().resources().stream()
@@ -85,14 +109,18 @@ final class Fleet implements Closeable {
 
     /** Ends the instances, and has both checkers judge each resource. */
     void judge(Result result, List<Outage> outages) throws IOException, SQLException {
+        judge(result, outages, judge -> judge.judge(stage.setup(), seemingDeaths));
+    }
+
+    void judge(Result result, List<Outage> outages, Consumer<LedgerJudge> check) throws IOException, SQLException {
+        result.add("ttl", Worker.TTL.toSeconds());
         instances.stream()
                 .filter(instance -> !instance.process().isAlive())
                 .forEach(instance -> journal.found("NOT_FINISHED: " + instance + " has ended by itself"));
         close();
         events.readOn();
         for (String resource : stage.setup().resources()) {
-            new LedgerJudge(resource, events.of(resource), ledgers.entries(resource), result, journal)
-                    .judge(stage.setup(), seemingDeaths);
+            check.accept(new LedgerJudge(resource, events.of(resource), ledgers.entries(resource), result, journal));
         }
         List<Long> ofTheLeader = events.of(Ledgers.TABLE).acknowledgedNanos();
         outages.forEach(outage -> outage.addTo(result, List.of(ofTheLeader)));

@@ -1,11 +1,15 @@
 package io.mandate.verify.nemesis.application;
 
 import io.mandate.fixtures.PostgresReplicas;
+import io.mandate.fixtures.ServedStore;
 import io.mandate.testkit.LossyProxy;
 import io.mandate.verify.nemesis.rig.Programs;
 import io.mandate.verify.nemesis.rig.WallClock;
 import io.mandate.verify.nemesis.worker.Ledgers;
+import io.mandate.verify.nemesis.worker.Move;
+import io.mandate.verify.nemesis.worker.Place;
 import io.mandate.verify.nemesis.worker.Worker;
+import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerProcess;
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,19 +32,21 @@ final class Instance implements Closeable {
     final WallClock clock;
     private final Stage stage;
     private final Ledgers ledgers;
+    private Deployment deployment;
     private int starts;
     private ServerProcess process;
 
-    Instance(String name, Stage stage, Ledgers ledgers) throws IOException {
+    Instance(String name, Stage stage, Ledgers ledgers, Deployment deployment) throws IOException {
         this.name = name;
         this.stage = stage;
         this.ledgers = ledgers;
+        this.deployment = deployment;
         for (int port : stage.store().ports()) {
             toStore.add(LossyProxy.to(port));
         }
         this.toDatabase = LossyProxy.to(stage.database().getPort());
         this.clock = new WallClock(
-                stage.scratch().resolve("skew.so"), stage.scratch().resolve("clock-" + name));
+                stage.scratch().resolve("skew.so"), ledgers.directory().resolve("clock-" + name));
         this.process = launch();
     }
 
@@ -53,18 +59,27 @@ final class Instance implements Closeable {
         command.add("-Djava.io.tmpdir=" + stage.scratch()); // a killed process leaves its mark there
         command.addAll(List.of(
                 "-cp",
-                System.getProperty("java.class.path"),
+                deployment.build().classPath(),
                 Worker.class.getName(),
                 incarnation,
                 stage.setup().library.name(),
                 ledgers.scenario(),
-                stage.store()
-                        .addressAt()
-                        .apply(toStore.stream().map(Instance::hostAndPort).collect(Collectors.joining(","))),
-                PostgresReplicas.url(hostAndPort(toDatabase)),
+                PostgresReplicas.url(hostAndPort(toDatabase)) + "&ApplicationName=" + name,
                 ledgers.directory().toString()));
+        command.addAll(throughProxies(deployment.place()));
+        Move move = deployment.move();
+        if (move != null) {
+            command.add(move.name());
+            command.addAll(throughProxies(move.from()));
+        }
         return ServerProcess.start(
                 incarnation, command, ledgers.directory(), ledgers.directory().resolve(incarnation + ".log"));
+    }
+
+    private List<String> throughProxies(Place place) {
+        String proxies = toStore.stream().map(Instance::hostAndPort).collect(Collectors.joining(","));
+        ServedStore store = stage.store();
+        return List.of(place.store().replace(store.address(), store.addressAt().apply(proxies)), place.election());
     }
 
     ServerProcess process() {
@@ -73,6 +88,14 @@ final class Instance implements Closeable {
 
     void startAgain() {
         process = launch();
+    }
+
+    /** Stops the process in order, and starts the next one. */
+    void restart(Deployment next) {
+        process.terminate();
+        process.awaitExit(ProcessCluster.READY_TIMEOUT);
+        deployment = next;
+        startAgain();
     }
 
     private static String hostAndPort(LossyProxy proxy) {

@@ -1,11 +1,14 @@
 package io.mandate.verify.nemesis.application;
 
+import io.mandate.election.SkippedSlots.Reason;
 import io.mandate.verify.history.FencedLedger;
 import io.mandate.verify.history.FencedLedger.Append;
 import io.mandate.verify.history.LincheckJudge;
 import io.mandate.verify.nemesis.rig.Journal;
+import io.mandate.verify.nemesis.worker.Ledgers;
 import io.mandate.verify.nemesis.worker.Ledgers.Entry;
 import io.mandate.verify.result.Result;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,20 +30,86 @@ import java.util.stream.Stream;
 record LedgerJudge(String resource, Testimony testimony, List<Entry> entries, Result result, Journal journal) {
     /** Without a guard a late write is counted, and is no finding, because nobody has promised otherwise. */
     void judge(Setup setup, List<SeemingDeath> seemingDeaths) {
+        count();
+        if (setup.isGuarded()) {
+            requireGuardedRows();
+            requireUnique("TOKEN_TWICE", testimony.terms.stream());
+            requireOneValidTerm(
+                    setup.store == StoreKind.POSTGRESQL && result.all("fired").contains(Fault.STORE_FAILS_OVER.name()),
+                    seemingDeaths);
+            askLincheck();
+        }
+    }
+
+    /** Judges a scenario with a change. Two stores may have valid terms and equal tokens, so only the rows count. */
+    void judgeRows(ChangePlan plan) {
+        count();
+        requireGuardedRows();
+        if (resource.equals(Ledgers.RUNS)) {
+            judgeRuns(plan);
+        }
+    }
+
+    private void count() {
         result.add("acknowledged", testimony.acknowledgements.size())
                 .add("terms", testimony.validityByToken.size())
                 .add("over", testimony.refusedByDeadline)
                 .add("stale", testimony.refusedByToken)
                 .add("late", lateWrites());
-        if (setup.isGuarded()) {
-            requireGrowingTokens();
-            requireAcknowledgedWrites();
-            requireUnique("TOKEN_TWICE", testimony.terms.stream());
+    }
+
+    private void requireGuardedRows() {
+        requireGrowingTokens();
+        requireNoTermReturns();
+        requireAcknowledgedWrites();
+        if (!resource.equals(Ledgers.RUNS)) {
             requireUnique("SLOT_TWICE", entries.stream().map(Entry::slot).filter(slot -> !slot.equals("-")));
-            requireOneValidTerm(
-                    setup.store == StoreKind.POSTGRESQL && result.all("fired").contains(Fault.STORE_FAILS_OVER.name()),
-                    seemingDeaths);
-            askLincheck();
+        }
+    }
+
+    /** The rows of the job that writes without {@code once} show each run. */
+    private void judgeRuns(ChangePlan plan) {
+        SortedSet<Long> slots = new TreeSet<>();
+        entries.forEach(entry -> slots.add(Testimony.secondOf(entry.slot())));
+        List<Long> missing = slots.isEmpty()
+                ? List.of()
+                : LongStream.range(slots.first(), slots.last())
+                        .boxed()
+                        .filter(slot -> !slots.contains(slot))
+                        .toList();
+        result.add("slots", slots.size())
+                .add("repeated", entries.size() - slots.size())
+                .add("missing", missing.size());
+        if (!plan.change().keepsJobs()) {
+            return;
+        }
+        requireUnique("SLOT_TWICE", entries.stream().map(Entry::slot));
+        for (long slot : missing) {
+            Reason reason = testimony.skips.get(slot);
+            if (reason != Reason.OVERRUN && !(reason == Reason.CUT_OFF && plan.cutsRunsOff())) {
+                found(
+                        "SLOT_LOST",
+                        Instant.ofEpochSecond(slot) + ", reported as " + (reason == null ? "nothing" : reason));
+            }
+        }
+    }
+
+    /** Never term A after term B after term A. */
+    private void requireNoTermReturns() {
+        Set<String> superseded = new HashSet<>();
+        List<String> returns = new ArrayList<>();
+        for (int i = 1; i < entries.size(); i++) {
+            Entry before = entries.get(i - 1);
+            Entry entry = entries.get(i);
+            if (!entry.term().equals(before.term())) {
+                superseded.add(before.term());
+                if (superseded.contains(entry.term())) {
+                    returns.add(entry.term() + " writes again after " + before.term());
+                }
+            }
+        }
+        if (!returns.isEmpty()) {
+            found("TERM_RETURNED", returns.get(0) + "; a term returns " + returns.size() + " times");
         }
     }
 

@@ -29,7 +29,7 @@ enum Setup {
     }
 
     static Setup named(String name) {
-        return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
+        return valueOf(name.replace(Build.SUFFIX, "").toUpperCase(Locale.ROOT).replace('-', '_'));
     }
 
     boolean isGuarded() {
@@ -43,7 +43,7 @@ enum Setup {
     List<String> resources() {
         List<String> resources = new ArrayList<>(List.of(Ledgers.TABLE, Ledgers.FILE));
         if (isGuarded()) {
-            resources.addAll(List.of(Ledgers.LOCK, Ledgers.SLOTS));
+            resources.addAll(List.of(Ledgers.LOCK, Ledgers.SLOTS, Ledgers.RUNS));
             IntStream.range(0, Ledgers.PARTITIONS).forEach(index -> resources.add(Ledgers.PARTITION + index));
         }
         return resources;

@@ -38,7 +38,7 @@ public final class Soak {
             ProcessCluster cluster =
                     StoreKind.cluster(ServerBinary.mandate("-Xmx256m", "-XX:NativeMemoryTracking=summary"), directory);
             try (Stage stage = Stage.around(Setup.MANDATE, cluster.asStore(), scratch);
-                    Fleet fleet = new Fleet(stage, "soak", directory, journal);
+                    Fleet fleet = new Fleet(stage, stage.deployment(Build.PRESENT, "soak"), directory, journal);
                     MixedLoad load = new MixedLoad(cluster)) {
                 new Soak(cluster, fleet).run(Duration.ofMinutes(minutes), load, empty);
             } catch (Exception | AssertionError stuck) {

@@ -4,7 +4,6 @@ import io.mandate.fixtures.Ensemble;
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.fixtures.PostgresReplicas;
 import io.mandate.fixtures.ServedStore;
-import io.mandate.verify.nemesis.worker.Worker;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
 import java.nio.file.Path;
@@ -26,9 +25,7 @@ enum StoreKind {
 
     ServedStore start(Path directory) throws Exception {
         return switch (this) {
-            case MANDATE ->
-                cluster(ServerBinary.mandate("-XX:TieredStopAtLevel=1", "-Xmx256m"), directory)
-                        .asStore();
+            case MANDATE -> cluster(node(), directory).asStore();
             case ETCD ->
                 cluster(ServerBinary.etcd(ExternalTool.ETCD.path()), directory).asStore();
             case POSTGRESQL -> {
@@ -39,11 +36,13 @@ enum StoreKind {
                                 + " locked_by TEXT)");
                 yield ServedStore.postgres(replicas, COMMITS_LOST);
             }
-            case ZOOKEEPER ->
-                ServedStore.zooKeeper(Ensemble.start(
-                        SERVERS, List.of("tickTime=1000", "minSessionTimeout=" + Worker.TTL.toMillis()), List.of()));
+            case ZOOKEEPER -> ServedStore.zooKeeper(Ensemble.start(SERVERS, List.of("tickTime=2000"), List.of()));
             case KUBERNETES -> ServedStore.kubernetes(directory.resolve("kubeconfig"));
         };
+    }
+
+    static ServerBinary node() {
+        return ServerBinary.mandate("-XX:TieredStopAtLevel=1", "-Xmx256m");
     }
 
     static ProcessCluster cluster(ServerBinary binary, Path directory) {

@@ -1,5 +1,7 @@
 package io.mandate.verify.nemesis.application;
 
+import io.mandate.election.SkippedSlots.Reason;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** What the instances have reported about one resource. */
@@ -23,6 +26,10 @@ final class Testimony {
     final Map<String, Long> callNanosById = new HashMap<>();
     final Map<String, Long> tokensById = new HashMap<>();
     final Map<String, Acknowledgement> acknowledgements = new HashMap<>();
+    /** Why the job has left slots out, by their epoch seconds. */
+    final Map<Long, Reason> skips = new HashMap<>();
+
+    long latestSlotSecond;
     long refusedByDeadline;
     long refusedByToken;
     private @Nullable String lastAcknowledged;
@@ -50,8 +57,16 @@ final class Testimony {
             }
             case "over" -> refusedByDeadline++;
             case "stale" -> refusedByToken++;
+            case "ran" -> latestSlotSecond = Math.max(latestSlotSecond, secondOf(words[3]));
+            case "skip" ->
+                LongStream.rangeClosed(secondOf(words[3]), secondOf(words[4]))
+                        .forEach(slot -> skips.put(slot, Reason.valueOf(words[5])));
             default -> throw new IllegalArgumentException("no instance reports " + List.of(words));
         }
+    }
+
+    static long secondOf(String slot) {
+        return Instant.parse(slot).getEpochSecond();
     }
 
     static String instanceOf(String id) {

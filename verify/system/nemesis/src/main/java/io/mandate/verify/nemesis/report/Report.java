@@ -68,6 +68,7 @@ public final class Report {
         tables.forEach((name, table) -> texts.put(
                 name,
                 table.isEmpty() ? "This has not been run." : table.markdown().strip()));
+        texts.put("ttl", ttls(applications));
         Files.writeString(
                 docs.resolve("verification.md"),
                 Template.of(Report.class, "report.txt").fill(texts));
@@ -81,6 +82,18 @@ public final class Report {
                 .flatMap(Collection::stream)
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** A result without a TTL is of a build whose scenarios had 2 s. */
+    private static String ttls(Map<String, List<Result>> applications) {
+        return applications.values().stream()
+                .flatMap(List::stream)
+                .map(result -> result.all("ttl").isEmpty() ? "2" : result.text("ttl"))
+                .distinct()
+                .sorted()
+                .map(seconds -> seconds + " s")
+                .reduce((one, other) -> one + " or " + other)
+                .orElse("the same");
     }
 
     /** Plots a row for each fault, with a series for each run. Times below 10 ms stand at the edge of the axis. */

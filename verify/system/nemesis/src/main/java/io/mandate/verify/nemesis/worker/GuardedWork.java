@@ -2,8 +2,11 @@ package io.mandate.verify.nemesis.worker;
 
 import io.mandate.election.DistributedLock;
 import io.mandate.election.Election;
+import io.mandate.election.ElectionMonitor;
+import io.mandate.election.ElectionRuntime;
 import io.mandate.election.LockHandle;
 import io.mandate.election.Schedule;
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.Term;
 import io.mandate.election.guard.file.FileGuard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
@@ -13,37 +16,51 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.verify.nemesis.worker.Ledgers.Entry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An election, a schedule, a lock and partitions, each of which writes through a guard, as the manual shows it.
- *
- * @param grace of early take-over, which zero turns off
+ * An election, a schedule, a lock and partitions, each of which writes through a guard. All have their defaults, as in
+ * the README.
  */
-record GuardedWork(Ledgers ledgers, Reporter reporter, Duration grace) {
+final class GuardedWork {
     private static final int WRITES_PER_LOCK = 4;
-    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final Ledgers ledgers;
+    private final Reporter reporter;
+    private final Duration grace;
+    private final Map<String, JdbcGuard> guards = new ConcurrentHashMap<>();
+
+    /** @param grace of early take-over; zero, the default, turns it off */
+    GuardedWork(Ledgers ledgers, Reporter reporter, Duration grace) {
+        this.ledgers = ledgers;
+        this.reporter = reporter;
+        this.grace = grace;
+    }
 
     /** Never returns. */
-    void run(LeaseStore store, String scenario, String instance) throws InterruptedException {
+    void run(LeaseStore store, String name, String instance) throws InterruptedException {
+        ElectionRuntime.ofProcess().addMonitor(new ElectionMonitor() {
+            @Override
+            public void slotsSkipped(Job job, SkippedSlots slots) {
+                reporter.skipped(slots);
+            }
+        });
         Election election = Election.on(store)
-                .name(scenario + "/leader")
+                .name(name)
                 .candidate(instance)
-                .ttl(Worker.TTL)
                 .earlyTakeOver(grace)
                 .join();
         election.runInEveryTerm(this::lead);
-        election.schedule(Schedule.fixedRate(SECOND)).start(this::runSlot);
-        PartitionedWorkload.of(store, scenario + "/parts", Ledgers.PARTITIONS)
+        election.schedule(Schedule.fixedRate(Duration.ofSeconds(1))).start(this::runSlot);
+        PartitionedWorkload.of(store, name + "/parts", Ledgers.PARTITIONS)
                 .member(instance)
-                .ttl(Worker.TTL)
                 .earlyTakeOver(grace)
-                .rebalanceDelay(SECOND)
                 .join(this::own);
-        DistributedLock lock = Election.on(store)
-                .name(scenario + "/lock")
-                .ttl(Worker.TTL)
-                .earlyTakeOver(grace)
-                .lock();
+        DistributedLock lock =
+                Election.on(store).name(name + "/lock").earlyTakeOver(grace).lock();
+        System.out.println(Worker.JOINED);
         while (true) {
             try (LockHandle held = lock.acquire()) {
                 reporter.term(Ledgers.LOCK, held.term().token());
@@ -76,19 +93,17 @@ record GuardedWork(Ledgers ledgers, Reporter reporter, Duration grace) {
     }
 
     private JdbcGuard guard(String resource) {
-        return JdbcGuard.on(ledgers.database())
-                .resource(ledgers.nameOf(resource))
-                .idleTransactionTimeout(Worker.TTL)
-                .build();
+        return guards.computeIfAbsent(
+                ledgers.nameOf(resource),
+                name -> JdbcGuard.on(ledgers.database()).resource(name).build());
     }
 
     private boolean insert(String resource, Term term) throws InterruptedException {
-        return reporter.step(
-                resource,
-                term.token(),
-                "-",
-                () -> isValid(term),
-                entry -> guard(resource).update(term, connection -> ledgers.insert(connection, resource, entry)));
+        return reporter.step(resource, term.token(), "-", () -> isValid(term), entry -> update(resource, term, entry));
+    }
+
+    private long update(String resource, Term term, Entry entry) {
+        return guard(resource).update(term, connection -> ledgers.insert(connection, resource, entry));
     }
 
     private boolean appendToFile(Term term) throws InterruptedException {
@@ -106,8 +121,19 @@ record GuardedWork(Ledgers ledgers, Reporter reporter, Duration grace) {
                                 .count()));
     }
 
+    /** The run fails with its first write, as an application's would: the job's record must not show a success. */
     private void runSlot(Term term, Instant slot) throws InterruptedException {
+        AtomicBoolean written = new AtomicBoolean();
+        reporter.step(Ledgers.RUNS, term.token(), slot.toString(), () -> isValid(term), entry -> {
+            long position = update(Ledgers.RUNS, term, entry);
+            written.set(true);
+            return position;
+        });
+        if (!written.get()) {
+            throw new IllegalStateException("the slot " + slot + " was not written");
+        }
         reporter.step(Ledgers.SLOTS, term.token(), slot.toString(), () -> isValid(term), entry -> once(term, entry));
+        reporter.ran(slot);
     }
 
     /** The result of an operation is that of its first run, which may be another's. */

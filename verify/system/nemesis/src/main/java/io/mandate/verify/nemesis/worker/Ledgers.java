@@ -24,6 +24,7 @@ public record Ledgers(DataSource database, String scenario, Path directory) {
     public static final String FILE = "file";
     public static final String LOCK = "lock";
     public static final String SLOTS = "slots";
+    public static final String RUNS = "runs";
     public static final String PARTITION = "partition-";
     public static final int PARTITIONS = 3;
 
@@ -37,6 +38,11 @@ public record Ledgers(DataSource database, String scenario, Path directory) {
     public record Entry(String id, long token, String slot) {
         String line() {
             return id + " " + token + " " + slot + "\n";
+        }
+
+        /** Returns the process and the token. Two stores may issue the same token to different processes. */
+        public String term() {
+            return id.replaceFirst(":.*", "") + " with token " + token;
         }
 
         static Entry parse(String line) {
@@ -57,11 +63,16 @@ public record Ledgers(DataSource database, String scenario, Path directory) {
         return scenario + "/" + resource;
     }
 
+    /** Returns the comment by which {@code pg_stat_activity} shows which ledger a statement writes. */
+    public static String markOf(String resource) {
+        return "/* " + resource + " */";
+    }
+
     /** Returns the position of the entry, from 1. */
     long insert(Connection connection, String resource, Entry entry) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement(
                 "INSERT INTO ledger (resource, position, entry) SELECT ?, coalesce(max(position), 0) + 1, ?"
-                        + " FROM ledger WHERE resource = ? RETURNING position")) {
+                        + " FROM ledger WHERE resource = ? RETURNING position " + markOf(resource))) {
             insert.setString(1, nameOf(resource));
             insert.setString(2, entry.line());
             insert.setString(3, nameOf(resource));

@@ -1,5 +1,6 @@
 package io.mandate.verify.nemesis.worker;
 
+import io.mandate.election.SkippedSlots;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.verify.nemesis.worker.Ledgers.Entry;
@@ -31,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * done  RESOURCE TOKEN TIME ID POSITION
  * over  RESOURCE TOKEN                  a guard has not sent a write, because the term was over
  * stale RESOURCE TOKEN                  the resource has refused a write, because it had seen a larger token
+ * ran   RESOURCE 0 SLOT                 a run of the job returns
+ * skip  RESOURCE 0 FIRST LAST REASON    the job has reported that these slots will not run
  * </pre>
  */
 public final class Reporter {
@@ -57,6 +60,14 @@ public final class Reporter {
 
     void term(String resource, long token) {
         report("term", resource, token);
+    }
+
+    void ran(Instant slot) {
+        report("ran", Ledgers.RUNS, 0, slot);
+    }
+
+    void skipped(SkippedSlots slots) {
+        report("skip", Ledgers.RUNS, 0, slots.first(), slots.last(), slots.reason());
     }
 
     /**

@@ -50,7 +50,7 @@ record UnguardedWork(Ledgers ledgers, Reporter reporter) {
     private static final int TURNS_PER_LOCK = 2;
 
     void underMandate(LeaseStore store, String scenario) throws InterruptedException {
-        Election.on(store).name(scenario).ttl(Worker.TTL).join().runInEveryTerm(term -> {
+        Election.on(store).name(scenario).join().runInEveryTerm(term -> {
             boolean valid = true;
             while (valid) {
                 valid = writeBoth(term.token(), () -> GuardedWork.isValid(term));

@@ -1,14 +1,18 @@
 package io.mandate.verify.nemesis.worker;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.mandate.election.store.Stores;
+import io.mandate.election.store.LeaseStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import javax.sql.DataSource;
 
 /** The main class of one instance of the application. */
 public final class Worker {
-    public static final Duration TTL = Duration.ofSeconds(2);
+    /** Mandate's default, which its instances do not set. The other libraries are given it. */
+    public static final Duration TTL = Duration.ofSeconds(5);
+
+    /** An instance with guards prints this when it has made its move, and campaigns. */
+    public static final String JOINED = "the instance has joined";
 
     /** What the Javadoc of early take-over advises. */
     private static final Duration GRACE = Duration.ofMillis(150);
@@ -25,31 +29,38 @@ public final class Worker {
 
     private Worker() {}
 
-    /** The arguments: its name, its library, the scenario's name, the store, the database, and a directory. */
+    /**
+     * The arguments: its name, its library, the scenario's name, the database, a directory, the store and the election.
+     * The name of a move may follow, with the store and the election that it leaves.
+     */
     public static void main(String[] arguments) throws Exception {
         String name = arguments[0];
-        String scenario = arguments[2];
-        String store = arguments[3];
-        Path directory = Path.of(arguments[5]);
-        Ledgers ledgers = new Ledgers(pool(arguments[4]), scenario, directory);
+        Path directory = Path.of(arguments[4]);
+        Ledgers ledgers = new Ledgers(pool(arguments[3]), arguments[2], directory);
+        Place place = new Place(arguments[5], arguments[6]);
         Reporter reporter = new Reporter(directory.resolve(name + Reporter.SUFFIX), name);
         UnguardedWork unguarded = new UnguardedWork(ledgers, reporter);
-        switch (Library.valueOf(arguments[1])) {
-            case MANDATE -> new GuardedWork(ledgers, reporter, Duration.ZERO).run(Stores.open(store), scenario, name);
-            case MANDATE_WITH_EARLY_TAKE_OVER ->
-                new GuardedWork(ledgers, reporter, GRACE).run(Stores.open(store), scenario, name);
-            case MANDATE_WITHOUT_GUARDS -> unguarded.underMandate(Stores.open(store), scenario);
-            case CURATOR -> unguarded.underCurator(store, scenario);
-            case SHEDLOCK -> unguarded.underShedLock(pool(store), scenario);
-            case FABRIC8 -> unguarded.underFabric8(store, scenario, name);
+        Library library = Library.valueOf(arguments[1]);
+        switch (library) {
+            case MANDATE, MANDATE_WITH_EARLY_TAKE_OVER -> {
+                LeaseStore store = place.open(ledgers.database());
+                if (arguments.length > 7) {
+                    new Move(arguments[7], new Place(arguments[8], arguments[9]))
+                            .make(place, store, ledgers.database());
+                }
+                new GuardedWork(ledgers, reporter, library == Library.MANDATE ? Duration.ZERO : GRACE)
+                        .run(store, place.election(), name);
+            }
+            case MANDATE_WITHOUT_GUARDS -> unguarded.underMandate(place.open(ledgers.database()), place.election());
+            case CURATOR -> unguarded.underCurator(place.store(), place.election());
+            case SHEDLOCK -> unguarded.underShedLock(pool(place.store()), place.election());
+            case FABRIC8 -> unguarded.underFabric8(place.store(), place.election(), name);
         }
     }
 
     private static DataSource pool(String url) {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url);
-        pool.setMinimumIdle(1);
-        pool.setInitializationFailTimeout(-1);
         return pool;
     }
 }

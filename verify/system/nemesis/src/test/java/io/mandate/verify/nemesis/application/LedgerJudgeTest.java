@@ -3,10 +3,12 @@ package io.mandate.verify.nemesis.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.verify.nemesis.rig.Journal;
+import io.mandate.verify.nemesis.worker.Ledgers;
 import io.mandate.verify.nemesis.worker.Ledgers.Entry;
 import io.mandate.verify.result.Result;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,7 @@ class LedgerJudgeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, 5, 20, 0", "b, 5, 20, 1", "a, 15, 20, 1", "a, -4000000000, -3000000000, 1"})
+    @CsvSource({"a, 5, 20, 0", "b, 5, 20, 1", "a, 15, 20, 1", "a, -7000000000, -6000000000, 1"})
     void anOverlapIsAllowedOnlyWhileItsHolderSeemsDead(String instance, long fromNanos, long toNanos, int findings)
             throws IOException {
         Result result = judge(
@@ -80,6 +82,45 @@ class LedgerJudgeTest {
                 new SeemingDeath("a", 5, 20));
 
         assertThat(result.findings()).anyMatch(finding -> finding.startsWith("STALE_WRITE"));
+    }
+
+    /** Each row is a process, a token and the second of a slot. The job has reported slot 1 as skipped, if at all. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            STORE_MOVED                | false | a 1 0,a 1 1,b 2 2 |         |
+            STORE_MOVED                | false | a 1 0,b 1 1,a 1 2 |         | TERM_RETURNED
+            STORE_MOVED                | false | a 2 0,b 1 1       |         | STALE_WRITE
+            STORE_MOVED                | false | a 1 0,b 2 0       |         | SLOT_TWICE
+            STORE_MOVED                | false | a 1 0,b 2 2       | OVERRUN |
+            STORE_MOVED                | false | a 1 0,b 2 2       | CUT_OFF | SLOT_LOST
+            STORE_MOVED                | true  | a 1 0,b 2 2       | CUT_OFF |
+            STORE_MOVED                | true  | a 1 0,b 2 2       | MISSED  | SLOT_LOST
+            STORE_MOVED                | true  | a 1 0,b 2 2       |         | SLOT_LOST
+            STORE_CHANGED_WITHOUT_MOVE | false | a 1 0,b 2 0,b 2 2 |         |
+            STORE_CHANGED_WITHOUT_MOVE | false | a 1 0,b 1 1,a 1 2 |         | TERM_RETURNED
+            """)
+    void judgesAChangeByTheRows(
+            Change change, boolean frozen, String rows, @Nullable String skipped, @Nullable String expected)
+            throws IOException {
+        Testimony testimony = new Testimony();
+        if (skipped != null) {
+            testimony.add("skip", Ledgers.RUNS, "0", slot("1"), slot("1"), skipped);
+        }
+        List<Entry> entries = Stream.of(rows.split(","))
+                .map(row -> row.split(" "))
+                .map(words -> new Entry(words[0] + ":" + words[2], Long.parseLong(words[1]), slot(words[2])))
+                .toList();
+        Result result = new Result();
+
+        new LedgerJudge(Ledgers.RUNS, testimony, entries, result, new Journal(result, directory))
+                .judgeRows(new ChangePlan(change, false, frozen, false));
+
+        assertThat(result.findings().stream().map(finding -> finding.split(":", -1)[0]))
+                .containsExactly(expected == null ? new String[0] : new String[] {expected});
+    }
+
+    private static String slot(String second) {
+        return Instant.ofEpochSecond(Long.parseLong(second)).toString();
     }
 
     @Test

@@ -68,6 +68,18 @@ class ReportTest {
     }
 
     @Test
+    void namesTheTtlsThatTheScenariosHad() throws IOException {
+        Files.createDirectory(docs.resolve("images"));
+        scenario("applications/mandate/seed-1", "");
+        Report.write(results, docs);
+        assertThat(docs.resolve("verification.md")).content().contains("The TTL is 2 s for all");
+
+        Result.once(results.resolve("applications/etcd/seed-1"), (result, directory) -> result.add("ttl", 5));
+        Report.write(results, docs);
+        assertThat(docs.resolve("verification.md")).content().contains("The TTL is 2 s or 5 s for all");
+    }
+
+    @Test
     void withoutResultsThePageIsLeftAlone() {
         assertThatThrownBy(() -> Report.write(results, docs)).hasMessageContaining("has no results");
         assertThat(docs).isEmptyDirectory();

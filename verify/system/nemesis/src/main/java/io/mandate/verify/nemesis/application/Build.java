@@ -1,0 +1,34 @@
+package io.mandate.verify.nemesis.application;
+
+import io.mandate.verify.process.ReleasedBuild;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The jars of the library that an instance runs on. The instance's own code is always that of the present build. */
+enum Build {
+    PRESENT,
+    /** The latest release. It has no step that moves an election. */
+    RELEASED;
+
+    /** Ends the name of a run in which all instances have the release. */
+    static final String SUFFIX = "-released";
+
+    static Build ofRun(String name) {
+        return name.endsWith(SUFFIX) ? RELEASED : PRESENT;
+    }
+
+    String classPath() {
+        String own = System.getProperty("java.class.path");
+        if (this == PRESENT) {
+            return own;
+        }
+        List<ReleasedBuild> releases = ReleasedBuild.all();
+        Path jars = releases.get(releases.size() - 1).jars();
+        Stream<String> rest = Stream.of(own.split(File.pathSeparator, -1))
+                .filter(entry -> !entry.matches(".*/mandate-(election|store)-[^/]*"));
+        return Stream.concat(Stream.of(jars + "/*"), rest).collect(Collectors.joining(File.pathSeparator));
+    }
+}
