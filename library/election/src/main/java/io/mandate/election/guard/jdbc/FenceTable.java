@@ -7,14 +7,13 @@ import static io.mandate.election.guard.jdbc.FenceVersion.STAMP;
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.TermAccess;
-import io.mandate.election.spi.jdbc.RowCount;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.List;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,14 +55,36 @@ final class FenceTable {
         }
     }
 
+    private final DataSource dataSource;
+    private final JdbcGuardOptions options;
     private final GuardSchema schema;
     private final String resource;
     private final Duration lockTimeout;
 
-    FenceTable(JdbcGuardOptions options, GuardSchema schema) {
+    /** Null until the first write has shown which database it is. */
+    private volatile @Nullable Eviction eviction;
+
+    FenceTable(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
+        this.dataSource = dataSource;
+        this.options = options;
         this.schema = schema;
         this.resource = options.resource();
         this.lockTimeout = options.lockTimeout();
+    }
+
+    /** Whether a successor ends the transactions of its predecessors; false before the first write. */
+    boolean evicts() {
+        Eviction known = eviction;
+        return known != null && known.endsTransactions();
+    }
+
+    private Eviction eviction(Connection connection) throws SQLException {
+        Eviction known = eviction;
+        if (known == null) {
+            known = Eviction.of(connection, schema.table(connection, NAME), options, dataSource);
+            eviction = known;
+        }
+        return known;
     }
 
     /**
@@ -80,6 +101,7 @@ final class FenceTable {
     /** As {@link #advance}, as the first statement of a transaction, which it marks. */
     Mark advanceAndMark(Connection connection, Term term) throws SQLException {
         Mark mark = Mark.next(FenceVersion.nextStamp());
+        eviction(connection).beforeTransaction(connection, term);
         advance(connection, term, mark);
         return mark;
     }
@@ -93,7 +115,7 @@ final class FenceTable {
         }
         Mark mark = Mark.next(row.version() % LOW);
         String sql = "UPDATE " + table + " SET version = version + ?" + whereResource(connection);
-        write(connection, sql, mark.own() - mark.outer(), resource);
+        Sql.of(sql, mark.own() - mark.outer(), resource).write(connection, lockTimeout);
         return mark;
     }
 
@@ -107,7 +129,8 @@ final class FenceTable {
                 + " AND token = ? AND version BETWEEN ? AND ?";
         long base = FenceVersion.of(Fence.of(term).writer());
         long marked = base + mark.own();
-        return write(connection, sql, base + mark.outer(), resource, term.token(), marked, marked + STAMP - 1) > 0;
+        Sql update = Sql.of(sql, base + mark.outer(), resource, term.token(), marked, marked + STAMP - 1);
+        return update.write(connection, lockTimeout) > 0;
     }
 
     static String whereResource(Connection connection) throws SQLException {
@@ -118,14 +141,7 @@ final class FenceTable {
         String table = schema.table(connection, NAME);
         long startNanos = System.nanoTime();
         try {
-            for (int round = 0; round < ROUNDS_MAX; round++) {
-                long low = mark == null ? FenceVersion.nextStamp() : mark.own();
-                if (renew(connection, table, term, low) || take(connection, table, term, low)) {
-                    TermAccess.stateOf(term).admitted(resource);
-                    return;
-                }
-            }
-            throw changedMeanwhile(table, null);
+            eviction(connection).lock(connection, term, () -> lock(connection, table, term, mark));
         } catch (SQLException failure) {
             if (SqlFailures.isTimeout(failure)) {
                 throw new SQLTimeoutException(
@@ -149,42 +165,52 @@ final class FenceTable {
                         + " ms by a limit of its own, such as lock_timeout or busy_timeout: raise that too";
     }
 
+    private void lock(Connection connection, String table, Term term, @Nullable Mark mark) throws SQLException {
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            long low = mark == null ? FenceVersion.nextStamp() : mark.own();
+            if (renew(connection, term, low) || take(connection, table, term, low)) {
+                TermAccess.stateOf(term).admitted(resource);
+                return;
+            }
+        }
+        throw changedMeanwhile(table, null);
+    }
+
     /** Locks and stamps the row if it is the term's: if {@link FenceVersion#writerOf} would return its writer. */
-    private boolean renew(Connection connection, String table, Term term, long low) throws SQLException {
+    private boolean renew(Connection connection, Term term, long low) throws SQLException {
         Dialect dialect = Dialect.of(connection);
+        long base = FenceVersion.of(Fence.of(term).writer());
         String count = dialect.remainder("version", STAMP);
         String isMarked = dialect.remainder("version", LOW) + " >= " + MARKED;
         String version = low >= MARKED
                 ? "?"
                 : "CASE WHEN " + isMarked + " THEN version - " + count + " + "
                         + dialect.remainder("(version + 1)", STAMP) + " ELSE ? END";
-        String sql = "UPDATE " + table + " SET version = " + version + whereResource(connection)
-                + " AND election = ? AND token = ? AND version BETWEEN ? AND ? AND (" + count + " = 0 OR " + isMarked
-                + ")";
-        long base = FenceVersion.of(Fence.of(term).writer());
-        return write(connection, sql, base + low, resource, term.election(), term.token(), base + 1, base + LOW - 1)
-                > 0;
+        Sql isOwn = Sql.of("election = ? AND token = ?", term.election(), term.token())
+                .plus(" AND version BETWEEN ? AND ?", base + 1, base + LOW - 1)
+                .plus(" AND (" + count + " = 0 OR " + isMarked + ")");
+        return eviction(connection).renew(connection, term, Sql.of(version, base + low), isOwn);
     }
 
-    /** Makes the row the term's, or throws why not. Returns false if the row has changed meanwhile. */
+    /** Makes the row the term's, or throws why not. Returns false if it is the term's, or has changed meanwhile. */
     private boolean take(Connection connection, String table, Term term, long low) throws SQLException {
+        eviction(connection).beforeRead(connection, term);
         Row row = read(connection, table);
-        Fence own = Fence.of(term);
-        long version = FenceVersion.of(own.writer()) + low;
+        if (row != null && row.fence().admit(resource, term).equals(row.fence())) {
+            return false;
+        }
+        eviction(connection).beforeTake(connection, term);
+        long version = FenceVersion.of(Fence.of(term).writer()) + low;
         if (row == null) {
             insert(connection, table, term, version);
             return true;
         }
-        if (row.fence().admit(resource, term).equals(row.fence())) {
-            return false;
-        }
         // Further writes of a smaller token do not change the verdict, and must not starve its successor.
-        String sql = "UPDATE " + table + " SET election = ?, token = ?, version = ?" + whereResource(connection)
-                + " AND election = ? AND token = ? AND (token < ? OR version = ?)";
-        Object[] parameters = {
-            own.election(), own.token(), version, resource, row.election(), row.token(), own.token(), row.version()
-        };
-        return write(connection, sql, parameters) > 0;
+        Sql update = Sql.of("UPDATE " + table + " SET election = ?, token = ?,", term.election(), term.token())
+                .plus(" version = ?" + whereResource(connection), version, resource)
+                .plus(" AND election = ? AND token = ?", row.election(), row.token())
+                .plus(" AND (token < ? OR version = ?)", term.token(), row.version());
+        return update.write(connection, lockTimeout) > 0;
     }
 
     /**
@@ -194,11 +220,9 @@ final class FenceTable {
     private @Nullable Row read(Connection connection, String table) throws SQLException {
         String sql = "SELECT election, token, version FROM " + table + whereResource(connection)
                 + (Dialect.of(connection) == Dialect.MYSQL ? " FOR UPDATE" : "");
-        return within(connection, sql, new Object[] {resource}, statement -> {
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() ? new Row(row.getString(1), row.getLong(2), row.getLong(3)) : null;
-            }
-        });
+        List<Row> rows = Sql.of(sql, resource)
+                .rows(connection, lockTimeout, row -> new Row(row.getString(1), row.getLong(2), row.getLong(3)));
+        return rows.isEmpty() ? null : rows.get(0);
     }
 
     private SQLException changedMeanwhile(String table, @Nullable SQLException cause) {
@@ -213,42 +237,12 @@ final class FenceTable {
         String sql = "INSERT INTO " + table + " (" + Dialect.of(connection).resource()
                 + ", election, token, version) VALUES (?, ?, ?, ?)";
         try {
-            write(connection, sql, resource, term.election(), term.token(), version);
+            Sql.of(sql, resource, term.election(), term.token(), version).write(connection, lockTimeout);
         } catch (SQLException failure) {
             if (SqlFailures.isIntegrityViolation(failure)) {
                 throw changedMeanwhile(table, failure);
             }
             throw failure;
-        }
-    }
-
-    private int write(Connection connection, String sql, Object... parameters) throws SQLException {
-        RowCount count = Dialect.of(connection).rowCount();
-        return within(connection, count.text(sql), parameters, count::execute);
-    }
-
-    private interface Execution<T extends @Nullable Object> {
-        T of(PreparedStatement statement) throws SQLException;
-    }
-
-    /** Runs a statement within the lock timeout. Restores the query timeout, which H2 keeps for the connection. */
-    private <T extends @Nullable Object> T within(
-            Connection connection, String sql, Object[] parameters, Execution<T> execution) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int i = 0; i < parameters.length; i++) {
-                if (parameters[i] instanceof Long number) {
-                    statement.setLong(i + 1, number);
-                } else {
-                    statement.setString(i + 1, (String) parameters[i]);
-                }
-            }
-            int before = statement.getQueryTimeout();
-            statement.setQueryTimeout((int) lockTimeout.toSeconds());
-            try {
-                return execution.of(statement);
-            } finally {
-                statement.setQueryTimeout(before);
-            }
         }
     }
 }

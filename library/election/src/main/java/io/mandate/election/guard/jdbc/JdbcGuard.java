@@ -1,6 +1,7 @@
 package io.mandate.election.guard.jdbc;
 
 import io.mandate.election.Term;
+import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
@@ -12,8 +13,6 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  * larger one has written: in the same transaction, and under the same row lock, as the changes of the work.
  *
  * <p>Order of a write: {@link Term#requireValid}; begin; update the resource's row in the table
- * {@value FenceTable#NAME} if its fence admits the term, which locks the row; the work; {@code requireValid} again;
- * check in that row that the database has not rolled back meanwhile; commit. The two checks of the term avoid useless
- * work; the row decides, at READ COMMITTED, REPEATABLE READ and SERIALIZABLE alike. A transaction that lost against
- * another one (SQLState 40001 or 40P01, or a vendor's code for the same) runs again, comparison and work, up to
- * {@value #TRIES_MAX} times.
+ * {@value FenceTable#NAME} if it admits the term, which locks the row; the work; {@code requireValid} again; check in
+ * that row that the database has not rolled back meanwhile; commit. The two checks of the term avoid useless work; the
+ * row decides, at READ COMMITTED, REPEATABLE READ and SERIALIZABLE alike. A transaction that lost against another one
+ * (SQLState 40001 or 40P01, or a vendor's code for the same) runs again, comparison and work, up to {@value #TRIES_MAX}
+ * times.
+ *
+ * <p>On PostgreSQL, MySQL and MariaDB a successor {@linkplain JdbcGuardBuilder#endStaleTransactions ends the sessions}
+ * whose guarded transactions have a smaller token, after it has waited 50 ms for them.
  *
  * <h2>The lent connection</h2>
  *
@@ -53,8 +55,8 @@ import org.jspecify.annotations.Nullable;
  * the cause. Those that take a connection are part of a caller's transaction, and throw the {@code SQLException}
  * itself: the caller needs its SQLState to decide whether to run the transaction again.
  *
- * <p>Thread-safe. Writes of one guard wait for one another before they take a connection, in the order in which they
- * came.
+ * <p>Thread-safe. Writes of one guard and term wait for one another before they take a connection, in the order in
+ * which they came.
  */
 public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connection> {
     /** With the pauses between them about a second, in which a conflict with each of as many other writers can pass. */
@@ -67,18 +69,13 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     private final GuardSchema schema;
     private final FenceTable fence;
     private final OperationTable operations;
-
-    /**
-     * The row would make writers wait anyway; here they wait without a connection each, and do not fail each other's
-     * snapshots.
-     */
-    private final ReentrantLock writers = new ReentrantLock(true);
+    private final Writers writers = new Writers();
 
     JdbcGuard(DataSource dataSource, JdbcGuardOptions options) {
         this.dataSource = dataSource;
         this.options = options;
         this.schema = new GuardSchema(options.schema());
-        this.fence = new FenceTable(options, schema);
+        this.fence = new FenceTable(dataSource, options, schema);
         this.operations = new OperationTable(options, schema);
     }
 
@@ -182,13 +179,15 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     }
 
     private <T extends @Nullable Object> T exclusively(Term term, Attempt.Step<T> step) {
-        if (writers.isHeldByCurrentThread()) {
+        if (writers.isCurrentThreadWriting()) {
             throw new IllegalStateException("a write to " + options.resource()
                     + " began within the work of another one, and would wait for it for ever: use the "
                     + "connection that the work was given");
         }
+        // A successor must reach the database to end a predecessor that hangs in this process.
+        long queue = fence.evicts() ? term.token() : 0;
         try {
-            if (!writers.tryLock(options.lockTimeout().toSeconds(), TimeUnit.SECONDS)) {
+            if (!writers.enter(queue, options.lockTimeout())) {
                 throw nothingWritten(
                         "other writes of this process did not end within "
                                 + options.lockTimeout().toSeconds()
@@ -201,7 +200,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         try {
             return untilNoConflict(term, step);
         } finally {
-            writers.unlock();
+            writers.leave(queue);
         }
     }
 
@@ -228,14 +227,40 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         }
     }
 
+    /**
+     * After a write that lost its session and wrote nothing. If a successor has ended the session, the holder must
+     * learn that its term is over, or it would take the failure for one of its work and not campaign again.
+     */
+    private void throwIfEvicted(Term term, Exception failure) {
+        try {
+            term.requireValid(Duration.ZERO);
+            try (Transaction neverCommitted = Transaction.begin(dataSource, JdbcIsolation.READ_COMMITTED)) {
+                fence.advance(neverCommitted.connection(), term);
+            }
+        } catch (GuardException | TermEndedException over) {
+            over.addSuppressed(failure);
+            throw over;
+        } catch (SQLException noAnswer) {
+            // Then the database has failed, and the caller is told of the first failure.
+        }
+    }
+
     private GuardException nothingWritten(String why, @Nullable Exception cause) {
         return GuardException.nothingWritten(options.resource(), why, cause);
     }
 
     private <T extends @Nullable Object> T attempt(Term term, Attempt.Step<T> step) throws Exception {
-        try (Transaction transaction = Transaction.begin(dataSource, options.isolation())) {
+        Transaction transaction = Transaction.begin(dataSource, options.isolation());
+        try (transaction) {
             limitIdleness(transaction.connection());
             return new Attempt(transaction, fence, options.resource(), term).run(step);
+        } catch (GuardException | TermEndedException verdict) {
+            throw verdict;
+        } catch (Exception failure) {
+            if (transaction.isBroken() && fence.evicts() && SqlFailures.isOfDatabase(failure)) {
+                throwIfEvicted(term, failure);
+            }
+            throw failure;
         }
     }
 

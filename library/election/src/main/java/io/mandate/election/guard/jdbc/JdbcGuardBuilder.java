@@ -15,6 +15,7 @@ public final class JdbcGuardBuilder {
     private @Nullable JdbcIsolation isolation;
     private Duration lockTimeout = JdbcGuardOptions.LOCK_TIMEOUT_DEFAULT;
     private @Nullable Duration idleTransactionTimeout;
+    private boolean endsStaleTransactions = true;
     private Duration retentionAge = JdbcGuardOptions.RETENTION_AGE_DEFAULT;
     private int retentionCount = JdbcGuardOptions.RETENTION_COUNT_DEFAULT;
 
@@ -64,9 +65,19 @@ public final class JdbcGuardBuilder {
     }
 
     /**
-     * On PostgreSQL: the database ends a guarded transaction whose process has sent nothing for so long, and the
-     * successor gets the row. 100 ms to a day. Choose more than the work ever computes between two statements; about
-     * the TTL of the lease is good. On other databases this setting makes writes fail; the guide names theirs.
+     * Whether a successor ends the guarded transactions of its predecessors on PostgreSQL, MySQL and MariaDB; by
+     * default true. With false, this guard neither ends transactions nor marks its own for others to end, and a frozen
+     * leader blocks its successor.
+     */
+    public JdbcGuardBuilder endStaleTransactions(boolean end) {
+        this.endsStaleTransactions = end;
+        return this;
+    }
+
+    /**
+     * On PostgreSQL: the database ends a guarded transaction whose process has sent nothing for so long, also if no
+     * successor may end it. 100 ms to a day. Choose more than the work ever computes between two statements; about the
+     * TTL of the lease is good. On other databases this setting makes writes fail; the guide names theirs.
      */
     public JdbcGuardBuilder idleTransactionTimeout(Duration timeout) {
         this.idleTransactionTimeout = timeout;
@@ -100,6 +111,7 @@ public final class JdbcGuardBuilder {
                         isolation,
                         lockTimeout,
                         idleTransactionTimeout,
+                        endsStaleTransactions,
                         retentionAge,
                         retentionCount));
     }

@@ -18,6 +18,7 @@ record JdbcGuardOptions(
         @Nullable JdbcIsolation isolation,
         Duration lockTimeout,
         @Nullable Duration idleTransactionTimeout,
+        boolean endsStaleTransactions,
         Duration retentionAge,
         int retentionCount) {
     /** Longer than a write should take, shorter than what a caller takes for a hang. */

@@ -6,6 +6,7 @@ import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The meaning of a database's failures, by their {@linkplain SqlStates SQLState}. */
 final class SqlFailures {
@@ -51,9 +52,18 @@ final class SqlFailures {
 
     /** True if the transaction was undone in favour of another one, also if a framework has wrapped the failure. */
     static boolean isConflict(Throwable failure) {
+        return hasCause(failure, CONFLICTS::contains);
+    }
+
+    /** True if the database or its driver has failed, also if a framework has wrapped the failure. */
+    static boolean isOfDatabase(Throwable failure) {
+        return hasCause(failure, anyState -> true);
+    }
+
+    private static boolean hasCause(Throwable failure, Predicate<String> withState) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-            if (cause instanceof SQLException sql && CONFLICTS.contains(SqlStates.of(sql))) {
+            if (cause instanceof SQLException sql && withState.test(SqlStates.of(sql))) {
                 return true;
             }
             cause = cause.getCause();

@@ -22,6 +22,7 @@ final class Transaction implements AutoCloseable {
     private final @Nullable Integer isolationBefore;
 
     private boolean committed;
+    private boolean broken;
 
     private Transaction(Connection connection, boolean autoCommitBefore, @Nullable Integer isolationBefore) {
         this.connection = connection;
@@ -79,8 +80,14 @@ final class Transaction implements AutoCloseable {
         } catch (SQLException | RuntimeException failure) {
             LOG.warn(
                     "connection-discarded committed={} cause=\"{}\"", committed, LogText.escaped(failure.getMessage()));
+            broken = true;
             discard(connection, failure);
         }
+    }
+
+    /** Whether {@link #close} has found that the connection no longer works. */
+    boolean isBroken() {
+        return broken;
     }
 
     /**

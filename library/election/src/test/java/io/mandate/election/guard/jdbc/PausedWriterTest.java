@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A leader stands still between two statements while another one begins: on every database, at every isolation. */
+/**
+ * A leader stands still between two statements while another one begins: on every database, at every isolation. No
+ * transaction is ended here, so that the row alone must keep the order.
+ */
 @ParameterizedClass
 @MethodSource("io.mandate.election.guard.jdbc.Setting#all")
 @Tag("integration")
@@ -57,6 +60,7 @@ class PausedWriterTest {
         return JdbcGuard.on(over)
                 .resource("invoices")
                 .isolation(setting.isolation())
+                .endStaleTransactions(false)
                 .build();
     }
 

@@ -75,5 +75,25 @@ class DialectGuardTest {
         MariaDbWithAffectedRows() {
             super(Server.at(Server.MARIADB.url() + "&useAffectedRows=true"));
         }
+
+        @Override
+        protected boolean overtakesFrozenWriter() {
+            return true;
+        }
+    }
+
+    @Nested
+    @Tag("integration")
+    @Tag("servers")
+    @Tag("long")
+    class MySql extends On {
+        MySql() {
+            super(Server.MYSQL.pool());
+        }
+
+        @Override
+        protected boolean overtakesFrozenWriter() {
+            return true;
+        }
     }
 }

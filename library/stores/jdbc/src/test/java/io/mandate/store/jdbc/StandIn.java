@@ -74,7 +74,8 @@ enum StandIn {
         }
     },
 
-    COCKROACHDB("PostgreSQL", "txid_current|LISTEN|pg_notify|pg_advisory|pg_wal|pg_current_wal|synchronous_commit") {
+    COCKROACHDB(
+            "PostgreSQL", "txid_current|LISTEN|pg_notify|advisory|pg_locks|pg_wal|pg_current_wal|synchronous_commit") {
         @Override
         String url() throws SQLException {
             String schema = "cockroach_" + Long.toHexString(UUID.randomUUID().getMostSignificantBits());

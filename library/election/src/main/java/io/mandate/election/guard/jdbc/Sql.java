@@ -1,0 +1,76 @@
+package io.mandate.election.guard.jdbc;
+
+import io.mandate.election.spi.jdbc.RowCount;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A statement of the guard's own, or a part of one, with its parameters: texts and longs. */
+record Sql(String text, List<Object> parameters) {
+    /** Makes a value of the current row. */
+    interface Reader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    private interface Execution<T> {
+        T run(PreparedStatement statement) throws SQLException;
+    }
+
+    static Sql of(String text, Object... parameters) {
+        return new Sql(text, List.of(parameters));
+    }
+
+    Sql plus(String more, Object... itsParameters) {
+        return plus(of(more, itsParameters));
+    }
+
+    Sql plus(Sql more) {
+        List<Object> all = new ArrayList<>(parameters);
+        all.addAll(more.parameters);
+        return new Sql(text + more.text, all);
+    }
+
+    /** Returns the number of rows that were written. */
+    int write(Connection connection, Duration timeout) throws SQLException {
+        RowCount count = Dialect.of(connection).rowCount();
+        return run(connection, count.text(text), timeout, count::execute);
+    }
+
+    <T> List<T> rows(Connection connection, Duration timeout, Reader<T> reader) throws SQLException {
+        return run(connection, text, timeout, statement -> {
+            try (ResultSet row = statement.executeQuery()) {
+                List<T> rows = new ArrayList<>();
+                while (row.next()) {
+                    rows.add(reader.read(row));
+                }
+                return rows;
+            }
+        });
+    }
+
+    private <T> T run(Connection connection, String sql, Duration timeout, Execution<T> execution) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.size(); i++) {
+                if (parameters.get(i) instanceof Long number) {
+                    statement.setLong(i + 1, number);
+                } else {
+                    statement.setString(i + 1, (String) parameters.get(i));
+                }
+            }
+            // H2 keeps the query timeout for the whole connection.
+            int before = statement.getQueryTimeout();
+            statement.setQueryTimeout((int) timeout.toSeconds());
+            try {
+                return execution.run(statement);
+            } finally {
+                if (!statement.isClosed()) {
+                    statement.setQueryTimeout(before);
+                }
+            }
+        }
+    }
+}
