@@ -88,7 +88,7 @@ final class FenceReader implements AutoCloseable {
                 }
                 nextLook = Deadline.after(LOOK_INTERVAL);
             }
-            consumer.poll(POLL).forEach(record -> state.apply(record.key(), record.value()));
+            consumer.poll(POLL).forEach(record -> state.apply(record.key(), record.value(), record.headers()));
         }
         return state;
     }

@@ -73,8 +73,13 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
         return FORMAT + "\n" + fence.token() + "\n" + version + "\n" + sessions + "\n" + fence.election();
     }
 
-    /** @throws IllegalArgumentException if it is not what {@link #encode} returns */
-    static FenceRecord decode(String text) {
+    /**
+     * Parses the text of a record.
+     *
+     * @param term the {@link Fence#writer}, for which the text has no room
+     * @throws IllegalArgumentException if it is not what {@link #encode} returns
+     */
+    static FenceRecord decode(String text, long term) {
         String[] lines = text.split("\n", 5);
         if (lines.length != 5 || !lines[0].equals(FORMAT)) {
             throw new IllegalArgumentException("it is not five lines that begin with '" + FORMAT + "'");
@@ -87,6 +92,6 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
             }
             writers.add(new Writer(writer.substring(0, at), Long.parseLong(writer.substring(at + 1))));
         }
-        return new FenceRecord(new Fence(lines[4], Long.parseLong(lines[1])), Long.parseLong(lines[2]), writers);
+        return new FenceRecord(new Fence(lines[4], Long.parseLong(lines[1]), term), Long.parseLong(lines[2]), writers);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * the last caller of {@code initTransactions}: a leader whose producer was fenced by a stale one takes a new producer,
  * and runs its work again.
  *
- * <p>Thread-safe; writes take turns. Two guards of one resource are safe too, but each fences the other's producer, so
- * share one.
+ * <p>Thread-safe; writes take turns, but a term does not wait for the write of an earlier one. Two guards of one
+ * resource are safe too, but each fences the other's producer, so share one.
  *
  * @param <K> the records' keys
  * @param <V> the records' values
@@ -49,9 +50,21 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
     private final Supplier<KafkaDraft<K, V>> drafts;
     private final NestedWrites nestedWrites;
 
-    private final ReentrantLock turn = new ReentrantLock(true);
-    private final Transactions transactions;
+    private final AtomicReference<Turn> current;
     private volatile boolean closed;
+
+    /** A producer, and the lock at which writes wait for it. A later term replaces both if a write holds them. */
+    private static final class Turn {
+        private final ReentrantLock lock = new ReentrantLock(true);
+        private final Transactions transactions;
+
+        /** Of the write that has the lock, once the fence has let it pass; otherwise the largest number. */
+        private volatile long token = Long.MAX_VALUE;
+
+        Turn(Transactions transactions) {
+            this.transactions = transactions;
+        }
+    }
 
     /** What one run of the work asks to commit, beside its draft. */
     private record Prepared<T extends @Nullable Object>(T result, List<ProducerRecord<byte[], byte[]>> operations) {}
@@ -75,7 +88,11 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         this.operationsKept = operationsKept;
         this.drafts = drafts;
         this.nestedWrites = nestedWrites;
-        this.transactions = new Transactions(clients, topic, resource, timeout);
+        this.current = new AtomicReference<>(newTurn());
+    }
+
+    private Turn newTurn() {
+        return new Turn(new Transactions(clients, topic, resource, timeout));
     }
 
     /**
@@ -135,11 +152,15 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
     }
 
     private <T extends @Nullable Object> T write(Term term, Preparation<K, V, T> preparation) {
-        nestedWrites.refuse(term.token());
+        nestedWrites.refuse(term);
         Deadline deadline = Deadline.after(timeout);
-        takeTurn(term, deadline);
         try {
-            return Retries.<T>until(deadline, resource, () -> attempt(term, preparation, deadline));
+            Turn turn = takeTurn(term, deadline);
+            try {
+                return Retries.<T>until(deadline, resource, () -> attempt(turn, term, preparation, deadline));
+            } finally {
+                leave(turn);
+            }
         } catch (KafkaFailure failure) {
             if (Thread.currentThread().isInterrupted()) {
                 throw GuardException.unchecked(resource, term, new InterruptedException());
@@ -147,19 +168,42 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
             String tried = failure.isTransient() ? "no success within " + timeout.toMillis() + " ms: " : "";
             throw GuardException.nothingWritten(
                     resource, tried + failure.getMessage() + "; " + failure.remedy(), failure.cause());
-        } finally {
-            turn.unlock();
-            endSessionIfClosed();
         }
     }
 
-    private void takeTurn(Term term, Deadline deadline) {
-        if (turn.isHeldByCurrentThread()) {
-            throw new IllegalStateException("a write to " + resource
-                    + " began within the work of another one: make all changes by its draft, or write after it");
+    private Turn takeTurn(Term term, Deadline deadline) throws KafkaFailure {
+        while (true) {
+            Turn turn = current.get();
+            if (turn.lock.isHeldByCurrentThread()) {
+                throw new IllegalStateException("a write to " + resource
+                        + " began within the work of another one: make all changes by its draft, or write after it");
+            }
+            if (turn.token < term.token()) {
+                Retries.until(deadline, resource, () -> {
+                    turn.transactions.requireAdmitted(term, deadline);
+                    return true;
+                });
+                current.compareAndSet(turn, newTurn());
+                endSessionIfUnused(turn);
+            } else {
+                lock(turn, term, deadline);
+                if (current.get() == turn) {
+                    return turn;
+                }
+                leave(turn);
+            }
         }
+    }
+
+    private void leave(Turn turn) {
+        turn.token = Long.MAX_VALUE;
+        turn.lock.unlock();
+        endSessionIfUnused(turn);
+    }
+
+    private void lock(Turn turn, Term term, Deadline deadline) {
         try {
-            if (!turn.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+            if (!turn.lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
                 String why = "other writes of this guard took " + timeout.toMillis() + " ms; shorten their work";
                 throw GuardException.nothingWritten(resource, why, null);
             }
@@ -168,23 +212,24 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         }
     }
 
-    private <T extends @Nullable Object> T attempt(Term term, Preparation<K, V, T> preparation, Deadline deadline)
-            throws KafkaFailure {
+    private <T extends @Nullable Object> T attempt(
+            Turn turn, Term term, Preparation<K, V, T> preparation, Deadline deadline) throws KafkaFailure {
         if (closed) {
             throw new IllegalStateException("the guard of " + resource + " is closed: build another one");
         }
-        ResourceState state = transactions.admit(term, deadline);
+        ResourceState state = turn.transactions.admit(term, deadline);
+        turn.token = term.token();
         KafkaDraft<K, V> draft = drafts.get();
         Prepared<T> prepared;
         try {
-            prepared = nestedWrites.<Prepared<T>, Exception>run(term.token(), () -> preparation.run(state, draft));
+            prepared = nestedWrites.<Prepared<T>, Exception>run(term, () -> preparation.run(state, draft));
         } catch (Exception failed) {
             throw GuardException.unchecked(resource, term, failed);
         } finally {
             draft.end();
         }
         // Slow work must not use up the time for its transaction.
-        transactions.commit(term, draft, prepared.operations(), Deadline.after(timeout));
+        turn.transactions.commit(term, draft, prepared.operations(), Deadline.after(timeout));
         return prepared.result();
     }
 
@@ -192,15 +237,15 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
     @Override
     public void close() {
         closed = true;
-        endSessionIfClosed();
+        endSessionIfUnused(current.get());
     }
 
-    private void endSessionIfClosed() {
-        if (closed && !turn.isHeldByCurrentThread() && turn.tryLock()) {
+    private void endSessionIfUnused(Turn turn) {
+        if ((closed || current.get() != turn) && !turn.lock.isHeldByCurrentThread() && turn.lock.tryLock()) {
             try {
-                transactions.endSession();
+                turn.transactions.endSession();
             } finally {
-                turn.unlock();
+                turn.lock.unlock();
             }
         }
     }

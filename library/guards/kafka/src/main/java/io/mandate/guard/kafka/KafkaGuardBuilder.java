@@ -74,7 +74,8 @@ public final class KafkaGuardBuilder<K, V> {
     }
 
     /**
-     * How many of the resource's latest operations are remembered. One that is repeated later runs again.
+     * How many of the resource's latest operations are remembered. One that is repeated later runs again. The
+     * operations of a guard with another count are counted apart.
      *
      * @param count 1 to 1,000,000; 10,000 by default
      */

@@ -81,7 +81,7 @@ final class Session implements AutoCloseable {
     /** No exception proves that it failed: a commit that is sent again after a lost answer may be refused as fenced. */
     void commit(List<ProducerRecord<byte[], byte[]>> own) {
         producer.commitTransaction();
-        own.forEach(record -> state.apply(record.key(), record.value()));
+        own.forEach(record -> state.apply(record.key(), record.value(), record.headers()));
     }
 
     @Override

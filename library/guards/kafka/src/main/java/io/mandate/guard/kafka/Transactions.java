@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * and the fence decides who may use it:
  *
  * <ol>
- *   <li>Read the fence, and give up if the token is stale. This only spares the rightful leader a new session.
+ *   <li>Read the fence, and give up if it refuses the term. This only spares the rightful leader a new session.
  *   <li>Call {@code initTransactions}. When it returns, every earlier transaction is committed or aborted.
  *   <li>Read the fence to the end, and compare. This decides.
  *   <li>Write the fence in each transaction. If it commits, nobody has done step 2 since, so the comparison held.
@@ -35,6 +35,9 @@ final class Transactions {
 
     private @Nullable Session session;
 
+    /** The session's copy of the fence has refused a term, and an operator may have changed the fence since. */
+    private boolean doubted;
+
     Transactions(Clients clients, FenceTopic topic, String resource, Duration timeout) {
         this.clients = clients;
         this.topic = topic;
@@ -45,21 +48,39 @@ final class Transactions {
     /** Steps 1 to 3. The state is the one that the next {@link #commit} builds on. */
     ResourceState admit(Term term, Deadline deadline) throws KafkaFailure {
         term.requireValid(Duration.ZERO);
-        if (session == null) {
-            session = KafkaFailure.from(() -> {
-                try (FenceReader reader = FenceReader.open(clients, topic, resource, deadline)) {
-                    reader.readStable(deadline).latest().fence().admit(resource, term);
+        Session current = session;
+        if (current == null || (doubted && !current.state().isOf(term))) {
+            current = KafkaFailure.from(() -> {
+                try (FenceReader reader = openAdmitting(term, deadline)) {
+                    endSession();
                     return Session.begin(clients, reader, deadline);
                 }
             });
+            session = current;
         }
         try {
-            session.state().latest().fence().admit(resource, term);
-            return session.state();
+            current.state().latest().fence().admit(resource, term);
+            return current.state();
         } catch (GuardException refused) {
-            // An operator may reset the fence, and then the next term must not be judged by this copy.
-            endSession();
+            // The session stays, because the rightful leader may share this guard.
+            doubted = true;
             throw refused;
+        }
+    }
+
+    /** Step 1 alone. Unlike the other methods, it may run during a write. */
+    void requireAdmitted(Term term, Deadline deadline) throws KafkaFailure {
+        KafkaFailure.fromRunning(() -> openAdmitting(term, deadline).close());
+    }
+
+    private FenceReader openAdmitting(Term term, Deadline deadline) {
+        FenceReader reader = FenceReader.open(clients, topic, resource, deadline);
+        try {
+            reader.readStable(deadline).latest().fence().admit(resource, term);
+            return reader;
+        } catch (RuntimeException | Error failed) {
+            reader.close();
+            throw failed;
         }
     }
 
@@ -140,6 +161,7 @@ final class Transactions {
     void endSession() {
         Session ending = session;
         session = null;
+        doubted = false;
         if (ending != null) {
             ending.close();
         }

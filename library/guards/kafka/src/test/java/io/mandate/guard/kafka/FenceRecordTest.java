@@ -19,14 +19,14 @@ class FenceRecordTest {
         String stored = "mandate-fence 1\n7\n3\na@1 b@3\njobs\nof the night";
 
         assertThat(sent.next(FENCE, "b").encode()).isEqualTo(stored);
-        assertThat(FenceRecord.decode(stored)).isEqualTo(sent.next(FENCE, "b"));
+        assertThat(FenceRecord.decode(stored, FENCE.writer())).isEqualTo(sent.next(FENCE, "b"));
     }
 
     @Test
     void anythingElseIsRefused() {
         for (String text : List.of(
                 "", "mandate-fence 2\n7\n1\na@1\nx", "mandate-fence 1\nx\n1\na@1\nx", "mandate-fence 1\n7\n1\n\nx")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> FenceRecord.decode(text));
+            assertThatIllegalArgumentException().isThrownBy(() -> FenceRecord.decode(text, FENCE.writer()));
         }
     }
 

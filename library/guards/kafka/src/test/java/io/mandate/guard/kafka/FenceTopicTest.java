@@ -109,6 +109,19 @@ class FenceTopicTest {
     }
 
     @Test
+    void aGuardKeepsTheOperationsOfOneThatKeepsMore() {
+        KafkaGuard<String, String> monthly = resource.open(resource.builder().operationsKept(2));
+        monthly.once(term(1), "invoice", draft -> "first");
+        KafkaGuard<String, String> frequent = resource.open(resource.builder().operationsKept(1));
+        for (String id : new String[] {"a", "b", "c"}) {
+            frequent.once(term(1), id, draft -> "first");
+        }
+
+        assertThat(frequent.once(term(1), "invoice", draft -> "second")).isEqualTo("first");
+        assertThat(frequent.once(term(1), "b", draft -> "second")).isEqualTo("second");
+    }
+
+    @Test
     void anUnreadableFenceRefusesAllUntilATombstoneResetsIt() {
         KafkaGuard<String, String> guard = resource.open();
         overwriteFence("mandate-fence 2");

@@ -5,11 +5,15 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.testkit.internal.StoppedTerm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -125,6 +129,45 @@ class StaleLeaderTest {
         assertRefused(resource.open(late));
 
         assertThat(late.producers).isEmpty();
+    }
+
+    private static Term ofCounter(int counter, long token) {
+        TermOrigin origin = new TermOrigin(token, TermOrigin.writer(counter, token), 1, List.of());
+        return StoppedTerm.of("election", "candidate", token, origin);
+    }
+
+    @Test
+    void refusedTermsLeaveTheLeaderItsProducerAlsoInItsOwnGuard() {
+        Interleaving clients = new Interleaving();
+        KafkaGuard<String, String> shared = resource.open(clients);
+        shared.update(ofCounter(1, 5), resource.sending("one"));
+        assertThat(cluster.committed(Cluster.FENCES, resource.name)).hasSize(1);
+
+        for (KafkaGuard<String, String> guard : List.of(shared, resource.open(clients))) {
+            for (long token = 4; token <= 6; token++) {
+                Term foreign = ofCounter(2, token);
+                assertThatThrownBy(() -> guard.fence(foreign)).isInstanceOf(StaleTokenException.class);
+            }
+        }
+        shared.update(ofCounter(1, 5), resource.sending("two"));
+
+        assertThat(clients.producers).hasSize(1);
+        assertThat(resource.entries()).containsExactly("one", "two");
+    }
+
+    @Test
+    void aLeaderThatHangsInItsWorkDoesNotBlockItsSuccessorInTheSameGuard() {
+        KafkaGuard<String, String> shared = resource.open();
+
+        assertThatThrownBy(() -> shared.update(term(1), draft -> {
+                    Cluster.await(CompletableFuture.supplyAsync(
+                            () -> shared.update(term(2), resource.sending("new")), task -> new Thread(task).start()));
+                    return resource.sending("stale").run(draft);
+                }))
+                .isInstanceOf(StaleTokenException.class);
+        shared.update(term(2), resource.sending("newer"));
+
+        assertThat(resource.entries()).containsExactly("new", "newer");
     }
 
     @Test

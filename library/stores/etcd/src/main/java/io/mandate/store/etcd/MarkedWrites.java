@@ -3,6 +3,7 @@ package io.mandate.store.etcd;
 import com.google.protobuf.ByteString;
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.OutcomeUnknownException;
@@ -20,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,35 +38,50 @@ final class MarkedWrites {
     /** The value of a mark that was put in the place of its write, so that the write never takes effect. */
     private static final ByteString CANCELLED = ByteString.copyFromUtf8("cancelled");
 
-    /** A leader's key in the election. */
-    record Holder(String election, long token, ByteString key, long leaseId) {
-        boolean isOf(Term term) {
-            return token == term.token() && election.equals(term.election());
+    /** A term, its key in the election, and the version of the fence that names it. */
+    record Holder(Fence term, Entry leader, long fenceVersion) {
+        boolean isOf(Term other) {
+            return term.equals(Fence.of(other));
+        }
+
+        ByteString key() {
+            return ByteString.copyFromUtf8(leader.key());
+        }
+
+        long leaseId() {
+            return leader.leaseId();
         }
     }
 
     private final EtcdStore store;
     private final String resource;
+    private final ByteString fenceKey;
     private final String id = UUID.randomUUID().toString();
 
     /** Marks of writes that were sent once, and answered. Later writes delete them. */
     private final Queue<ByteString> usedMarks = new ConcurrentLinkedQueue<>();
 
-    MarkedWrites(EtcdStore store, String resource) {
+    MarkedWrites(EtcdStore store, String resource, ByteString fenceKey) {
+        this.fenceKey = fenceKey;
         this.store = store;
         this.resource = resource;
     }
 
-    CompletableFuture<GuardedWrite<Long>> send(Term term, Holder holder, StoreChanges changes) {
+    /** Sends a write. If the fence has changed, it is a conflict, unless {@code admitAgain} fails. */
+    CompletableFuture<GuardedWrite<Long>> send(
+            Term term, Holder holder, StoreChanges changes, Supplier<CompletableFuture<Holder>> admitAgain) {
         ByteString mark = ByteString.copyFromUtf8(resource + MARK + id + "/" + UUID.randomUUID());
         TxnRequest.Builder txn = TxnRequest.newBuilder()
-                .addCompare(Transactions.wasCreatedAt(holder.key(), holder.token()))
+                .addCompare(
+                        Transactions.wasCreatedAt(holder.key(), holder.leader().creation()))
+                .addCompare(Transactions.isAt(fenceKey, holder.fenceVersion()))
                 .addCompare(Transactions.isAt(mark, 0))
                 .addAllCompare(changes.expected())
                 .addAllSuccess(changes.operations())
                 .addSuccess(Transactions.put(mark, ByteString.EMPTY, holder.leaseId()))
                 .addFailure(Transactions.get(holder.key()))
-                .addFailure(Transactions.get(mark));
+                .addFailure(Transactions.get(mark))
+                .addFailure(Transactions.get(fenceKey));
         for (int i = 0; i < USED_MARKS_AT_ONCE; i++) {
             ByteString used = usedMarks.poll();
             if (used != null) {
@@ -76,8 +93,17 @@ final class MarkedWrites {
                 .transact(txn.build(), holder.leaseId(), attempts::set)
                 .handle((answer, failure) -> answer == null
                         ? failed(term, failure, attempts.get())
-                        : judged(term, holder, mark, answer, attempts.get() > 1))
+                        : judged(term, holder, mark, answer, attempts.get() > 1)
+                                .thenCompose(
+                                        write -> write instanceof GuardedWrite.Conflict && !hasFence(holder, answer)
+                                                ? admitAgain.get().thenApply(admitted -> write)
+                                                : CompletableFuture.completedFuture(write)))
                 .thenCompose(judged -> judged);
+    }
+
+    private static boolean hasFence(Holder holder, TxnResponse refusal) {
+        return refusal.getResponses(2).getResponseRange().getKvsList().stream()
+                .anyMatch(fence -> fence.getModRevision() == holder.fenceVersion());
     }
 
     private CompletableFuture<GuardedWrite<Long>> failed(Term term, Throwable failure, int attempts) {
@@ -108,7 +134,7 @@ final class MarkedWrites {
                     new GuardedWrite.Written<>(marks.get(0).getModRevision()));
         }
         boolean leads = answer.getResponses(0).getResponseRange().getKvsList().stream()
-                .anyMatch(kv -> kv.getCreateRevision() == holder.token());
+                .anyMatch(kv -> kv.getCreateRevision() == holder.leader().creation());
         if (!leads) {
             return superseded(term, repeated);
         }
@@ -144,8 +170,8 @@ final class MarkedWrites {
         return StoredElections.leader(store, term.election())
                 // The successor only improves the message: a failure to read it must not replace the outcome.
                 .exceptionally(unread -> Optional.empty())
-                .<GuardedWrite<Long>>thenApply(first -> {
-                    RuntimeException over = over(term, first);
+                .thenCompose(first -> over(term, first))
+                .<GuardedWrite<Long>>thenApply(over -> {
                     throw repeated
                             ? unknown("the answer was lost, and the term ended before the request was repeated", over)
                             : over;
@@ -159,10 +185,16 @@ final class MarkedWrites {
     }
 
     /** Ends a term that has no key in the store, and returns the refusal. */
-    RuntimeException over(Term term, Optional<Entry> first) {
-        Optional<Entry> leader = first.filter(candidate -> candidate.creation() > term.token());
-        if (leader.isPresent()) {
-            return StaleTokenException.of(resource, term, leader.get().creation());
+    CompletableFuture<RuntimeException> over(Term term, Optional<Entry> first) {
+        return StoredElections.tokenOffset(store, term.election())
+                .thenApply(offset -> over(
+                        term, first.map(leader -> offset + leader.creation()).orElse(0L)))
+                .toCompletableFuture();
+    }
+
+    private RuntimeException over(Term term, long tokenOfLeader) {
+        if (tokenOfLeader > term.token()) {
+            return StaleTokenException.of(resource, term, tokenOfLeader);
         }
         return TermEndedException.superseded(
                 term,

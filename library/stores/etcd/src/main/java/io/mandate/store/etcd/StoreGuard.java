@@ -1,18 +1,16 @@
 package io.mandate.store.etcd;
 
-import com.google.protobuf.ByteString;
 import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.NestedWrites;
 import io.mandate.election.guard.OutcomeUnknownException;
-import io.mandate.election.guard.WrongElectionException;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.spi.retry.LogText;
-import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestLimits;
@@ -36,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Guards keys that are in the same store as the election: each write is one transaction that takes effect only while
- * the leader's own key exists, created at the revision that is its token.
+ * the leader's own key exists, and the resource's fence names its term.
  *
  * <p>That is stricter than comparing with the largest token seen. When its key is deleted, by expiry or resignation, a
  * leader writes nothing more, whether its successor has written or not.
@@ -78,12 +76,12 @@ public final class StoreGuard implements Guard<StoreChanges> {
     private static final int CONFLICTS_MAX = 1_000;
 
     private static final String OPERATIONS = "/mandate/operation/";
-    private static final String OWNER = "/mandate/election";
 
     private final EtcdStore store;
     private final String resource;
     private final Clock clock;
     private final NestedWrites nested;
+    private final StoreFence fence;
     private final MarkedWrites writes;
     private final AtomicInteger operationsDone = new AtomicInteger();
     private volatile @Nullable Holder lastHolder;
@@ -92,7 +90,8 @@ public final class StoreGuard implements Guard<StoreChanges> {
         this.store = store;
         this.resource = resource;
         this.clock = clock;
-        this.writes = new MarkedWrites(store, resource);
+        this.fence = new StoreFence(store, resource);
+        this.writes = new MarkedWrites(store, resource, fence.key());
         this.nested = new NestedWrites(List.of(store, resource), resource);
     }
 
@@ -143,22 +142,17 @@ public final class StoreGuard implements Guard<StoreChanges> {
 
     /** As {@link #write}, without waiting. */
     public CompletableFuture<GuardedWrite<Long>> writeAsync(Term term, Consumer<StoreChanges> changes) {
-        nested.refuse(term.token());
+        nested.refuse(term);
         term.requireValid(Duration.ZERO);
         StoreChanges own = new StoreChanges();
-        nested.run(term.token(), () -> {
+        nested.run(term, () -> {
             changes.accept(own);
             return true;
         });
         own.take();
-        return holder(term)
-                .exceptionally(failure -> {
-                    Throwable cause = Causes.unwrap(failure);
-                    throw cause instanceof StoreException
-                            ? GuardException.nothingWritten(resource, Causes.describe(cause), cause)
-                            : new CompletionException(cause);
-                })
-                .thenCompose(holder -> writes.send(term, holder, own));
+        Holder known = lastHolder;
+        return (known != null && known.isOf(term) ? CompletableFuture.completedFuture(known) : admit(term))
+                .thenCompose(holder -> writes.send(term, holder, own, () -> admit(term)));
     }
 
     /**
@@ -234,38 +228,29 @@ public final class StoreGuard implements Guard<StoreChanges> {
         return result;
     }
 
-    private CompletableFuture<Holder> holder(Term term) {
-        Holder known = lastHolder;
-        if (known != null && known.isOf(term)) {
-            return CompletableFuture.completedFuture(known);
-        }
-        return StoredElections.candidates(store, term.election())
-                .thenApply(candidates -> {
-                    Entry own = candidates.stream()
-                            .filter(candidate -> candidate.creation() == term.token())
-                            .findFirst()
-                            .orElseThrow(
-                                    () -> writes.over(term, candidates.stream().findFirst()));
-                    return new Holder(term.election(), term.token(), ByteString.copyFromUtf8(own.key()), own.leaseId());
-                })
-                .thenCompose(holder -> requireOwner(term).thenApply(owner -> holder))
-                .thenApply(holder -> {
-                    lastHolder = holder;
-                    return holder;
+    /** Finds the term's key, and makes the fence the term's. */
+    private CompletableFuture<Holder> admit(Term term) {
+        return StoredElections.leader(store, term.election())
+                .thenCompose(first -> first.filter(leader -> isKeyOf(term, leader))
+                        .map(own -> fence.take(term).thenApply(version -> new Holder(Fence.of(term), own, version)))
+                        .orElseGet(() -> writes.over(term, first).thenCompose(CompletableFuture::failedFuture)))
+                .handle((holder, failure) -> {
+                    if (holder != null) {
+                        lastHolder = holder;
+                        return holder;
+                    }
+                    Throwable cause = Causes.unwrap(failure);
+                    throw cause instanceof StoreException
+                            ? GuardException.nothingWritten(resource, Causes.describe(cause), cause)
+                            : new CompletionException(cause);
                 })
                 .toCompletableFuture();
     }
 
-    /** The first election whose leader writes owns the resource: its name is written once, and never changes. */
-    private CompletableFuture<String> requireOwner(Term term) {
-        return store.compareAndSet(resource + OWNER, 0, term.election(), 0).thenApply(swap -> {
-            if (swap instanceof CasResult.Refused refused
-                    && refused.present() != null
-                    && !refused.present().value().equals(term.election())) {
-                throw new WrongElectionException(resource, refused.present().value(), term);
-            }
-            return term.election();
-        });
+    /** Another store can give a key the same creation. The name keeps its term from taking a new resource here. */
+    private static boolean isKeyOf(Term term, Entry leader) {
+        return leader.creation() == StoredElections.creationOf(term)
+                && leader.value().equals(term.candidate());
     }
 
     /** Deletes old operations, now and then. A failure here does not fail the operation, which is done. */

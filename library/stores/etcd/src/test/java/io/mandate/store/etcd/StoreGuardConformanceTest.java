@@ -53,7 +53,8 @@ class StoreGuardConformanceTest extends GuardConformance<StoreChanges> {
             assertThat(store.delete(before.key(), before.creation()).join()).isTrue();
         }
         String candidate = election + "/" + Long.toHexString(lease) + "-1-" + (before == null ? 1 : before.version());
-        CasResult created = store.compareAndSet(candidate, 0, "leader", lease).join();
+        CasResult created =
+                store.compareAndSet(candidate, 0, "candidate", lease).join();
         Entry leader = ((CasResult.Written) created).entry();
         leaders.put(election, leader);
         return leader.creation();

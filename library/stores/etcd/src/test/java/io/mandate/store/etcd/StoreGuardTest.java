@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Election;
+import io.mandate.election.ElectionMove;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
@@ -11,6 +12,9 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.GuardedWrite;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.guard.WrongElectionException;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalPut;
 import io.mandate.election.store.Entry;
@@ -31,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 @Timeout(60)
@@ -105,6 +111,81 @@ class StoreGuardTest {
         assertThat(value("a")).isEmpty();
     }
 
+    /** The same term, as another store or this one before a restore could have begun it for this candidate. */
+    private static Term twin(Term term, String candidate) {
+        TermOrigin origin = TermAccess.stateOf(term).origin();
+        return StoppedTerm.of(
+                term.election(),
+                candidate,
+                term.token(),
+                new TermOrigin(origin.creation(), origin.writer() ^ 1, origin.since(), List.of()));
+    }
+
+    @Test
+    void aTermThatOnlyHasTheCreationOfTheLeadersKeyIsRefused() throws Exception {
+        try (Leadership leads = lead(first)) {
+            assertThatThrownBy(() -> guard.fence(twin(leads.term(), "elsewhere")))
+                    .isInstanceOf(TermEndedException.class);
+            guard.write(leads.term(), changes -> changes.put(key("a"), "1"));
+            assertThatThrownBy(() -> guard.fence(twin(leads.term(), "first"))).isInstanceOf(StaleTokenException.class);
+            guard.write(leads.term(), changes -> changes.put(key("a"), "2"));
+        }
+        assertThat(value("a")).contains("2");
+    }
+
+    @Test
+    void aTermThatOnlyHasTheCreationOfAFollowersKeyIsRefused() throws Exception {
+        try (Leadership leads = lead(first)) {
+            long lease = store.grant(60_000).join().leaseId();
+            CasResult queued = store.compareAndSet(name + "/" + Long.toHexString(lease) + "-1-1", 0, "next", lease)
+                    .join();
+            Term foreign = StoppedTerm.of(
+                    name, "next", ((CasResult.Written) queued).entry().creation());
+
+            assertThatThrownBy(() -> guard.fence(foreign)).isInstanceOf(TermEndedException.class);
+
+            guard.fence(leads.term());
+            store.revoke(lease).join();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-renamed"})
+    void aMoveWithinTheStoreKeepsTheOperationsAndShutsOutTheLastLeader(String suffix) throws Exception {
+        Term old;
+        try (Leadership leads = lead(first)) {
+            old = StoppedTerm.of(leads.term());
+            guard.once(old, "7", changes -> "first");
+        }
+        ElectionMove move = Election.on(store).name(name + suffix).move("within");
+        assertThat((suffix.isEmpty() ? move : move.formerName(name)).run()).isTrue();
+
+        try (Election moved = Election.on(store).name(name + suffix).join();
+                Leadership leads = lead(moved)) {
+            assertThat(guard.once(leads.term(), "7", changes -> "second")).isEqualTo("first");
+            guard.write(leads.term(), changes -> changes.put(key("a"), "moved"));
+            assertThatThrownBy(() -> guard.write(old, changes -> changes.put(key("a"), "late")))
+                    .isInstanceOf(suffix.isEmpty() ? StaleTokenException.class : TermEndedException.class);
+        }
+        assertThat(value("a")).contains("moved");
+    }
+
+    @Test
+    void aLeaderThatStillHasItsKeyIsRefusedWhenTheResourceHasGoneToAnotherElection() throws Exception {
+        try (Leadership leads = lead(first);
+                Election other = Election.on(store).name(name + "-other").join();
+                Leadership next = lead(other)) {
+            guard.fence(leads.term());
+            Entry owner = guard.read(key("mandate/election")).orElseThrow();
+            store.delete(owner.key(), owner.creation()).join();
+            StoreGuard.on(store, "data/" + name).fence(next.term());
+
+            assertThatThrownBy(() -> guard.write(leads.term(), changes -> changes.put(key("a"), "late")))
+                    .isInstanceOf(WrongElectionException.class);
+        }
+        assertThat(value("a")).isEmpty();
+    }
+
     @Test
     void theLeaderWritesAllOrNothing() throws Exception {
         try (Leadership leads = lead(first)) {
@@ -172,7 +253,7 @@ class StoreGuardTest {
                 .compareAndSetAll(
                         List.of(
                                 new ConditionalPut(name + "/0/" + Long.toHexString(lease) + "-2-1", 0, "below"),
-                                new ConditionalPut(own, 0, "own")),
+                                new ConditionalPut(own, 0, "stopped")),
                         lease)
                 .join()
                 .stream()
@@ -259,8 +340,8 @@ class StoreGuardTest {
             for (int i = 0; i < 20; i++) {
                 guard.write(leads.term(), changes -> changes.put(key("a"), "x"));
             }
-            // A mark on the lease, and the name of the election.
-            assertThat(store.list("data/" + name + "/mandate/", 100).join()).hasSizeLessThanOrEqualTo(2);
+            // A mark on the lease, and the two keys of the fence.
+            assertThat(store.list("data/" + name + "/mandate/", 100).join()).hasSizeLessThanOrEqualTo(3);
         }
     }
 

@@ -6,14 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next value of a guarded document's own field: {@code {election, token, version, operations: [{id, result}]}}. The
- * version grows, so that each write is a change that a majority must confirm. Not thread-safe.
+ * The next value of a guarded document's own field: {@code {election, token, writer, version, operations: [{id, result,
+ * kept}]}}. A release drops the writer, and copies the operations. The version grows, so that each write is a change
+ * that a majority must confirm. Not thread-safe.
  */
 final class DocumentStamp {
     static final String FIELD = "_mandate";
@@ -53,14 +55,24 @@ final class DocumentStamp {
         return null;
     }
 
+    /** Adds an operation. It displaces only those of the same retention, and those of a release, which name none. */
     void record(String operationId, String result, int retention) {
-        operations.add(new BsonDocument("id", new BsonString(operationId)).append("result", new BsonString(result)));
-        operations.subList(0, Math.max(0, operations.size() - retention)).clear();
+        BsonInt32 kept = new BsonInt32(retention);
+        operations.add(new BsonDocument("id", new BsonString(operationId))
+                .append("result", new BsonString(result))
+                .append("kept", kept));
+        int later = 0;
+        for (int i = operations.size() - 1; i >= 0; i--) {
+            if (operations.get(i).asDocument().getNumber("kept", kept).intValue() == retention && ++later > retention) {
+                operations.remove(i);
+            }
+        }
     }
 
     BsonDocument encoded() {
         return new BsonDocument("election", new BsonString(fence.election()))
                 .append("token", new BsonInt64(fence.token()))
+                .append("writer", new BsonInt64(fence.writer()))
                 .append("version", new BsonInt64(version))
                 .append("operations", new BsonArray(operations));
     }

@@ -10,12 +10,19 @@ import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.GuardException;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
-/** The documents {@code {_id: resource, election, token, version}}. Not final, so that tests can plant faults. */
+/**
+ * The documents {@code {_id: resource, election, token, version, writer, writerVersion}}. A release raises the version
+ * and leaves the writer there, so the writer counts only while both versions are equal. Not final, so that tests can
+ * plant faults.
+ */
 class FenceCollection {
     static final String NAME = "mandate_fence";
+
+    private static final Bson VERSIONS_AGREE = BsonDocument.parse("{$expr: {$eq: ['$version', '$writerVersion']}}");
 
     private final MongoCollection<BsonDocument> fences;
     private final String resource;
@@ -34,28 +41,50 @@ class FenceCollection {
             throw GuardException.nothingWritten(
                     resource, "its fence lacks an election, a token or a version; restore them", null);
         }
+        long version = fence.getNumber("version").longValue();
+        boolean named = fence.isNumber("writer")
+                && fence.getNumber("writerVersion", new BsonInt64(version)).longValue() == version;
         return new Fence(
-                fence.getString("election").getValue(), fence.getNumber("token").longValue());
+                fence.getString("election").getValue(),
+                fence.getNumber("token").longValue(),
+                named ? fence.getNumber("writer").longValue() : Fence.WRITER_UNKNOWN);
     }
 
     /** Refuses the term, or holds the fence until the session's transaction ends. */
     void advance(ClientSession session, Term term) {
-        Bson admitting = Filters.and(
-                Filters.eq(resource), Filters.eq("election", term.election()), Filters.lte("token", term.token()));
-        if (fences.updateOne(session, admitting, change(term)).getMatchedCount() == 0) {
-            admit(session, term);
-            // It is the first write. If another one has come since the snapshot, this is a write conflict.
+        Fence own = Fence.of(term);
+        Bson ofTerm = Filters.and(
+                Filters.eq(resource),
+                Filters.eq("election", own.election()),
+                Filters.eq("token", own.token()),
+                Filters.eq("writer", own.writer()),
+                VERSIONS_AGREE);
+        if (fences.updateOne(session, ofTerm, change(term)).getMatchedCount() == 0) {
+            long version = admit(session, term) + 1;
+            // It is the term's first write. If another one has come since the snapshot, this is a write conflict.
             fences.updateOne(
                     session,
                     Filters.eq(resource),
-                    Updates.combine(change(term), Updates.set("election", term.election())),
+                    Updates.combine(
+                            Updates.set("election", own.election()),
+                            Updates.set("token", own.token()),
+                            Updates.set("version", version),
+                            Updates.set("writer", own.writer()),
+                            Updates.set("writerVersion", version)),
                     new UpdateOptions().upsert(true));
         }
     }
 
-    /** Only reads, and so holds nothing. */
-    final void admit(ClientSession session, Term term) {
-        parse(resource, fences.find(session, Filters.eq(resource)).first()).admit(resource, term);
+    /** Only reads, and so holds nothing. Returns the version of the fence; 0 if there is none. */
+    final long admit(ClientSession session, Term term) {
+        BsonDocument present = fences.find(session, Filters.eq(resource)).first();
+        parse(resource, present).admit(resource, term);
+        return present == null ? 0 : present.getNumber("version").longValue();
+    }
+
+    /** Reads the fence outside of any transaction. */
+    final Fence committed() {
+        return parse(resource, fences.find(Filters.eq(resource)).first());
     }
 
     /**
@@ -63,6 +92,7 @@ class FenceCollection {
      * a transaction that sets the token which it has set before commits after its successor has written.
      */
     Bson change(Term term) {
-        return Updates.combine(Updates.set("token", term.token()), Updates.inc("version", 1L));
+        return Updates.combine(
+                Updates.set("token", term.token()), Updates.inc("version", 1L), Updates.inc("writerVersion", 1L));
     }
 }

@@ -15,14 +15,20 @@ final class GuardCollections {
     private final FenceCollection fence;
     private final OperationCollection operations;
     private final WriterCollection writers;
+    private final Predecessors predecessors;
     private volatile boolean created;
 
     private GuardCollections(
-            MongoDatabase database, FenceCollection fence, OperationCollection operations, WriterCollection writers) {
+            MongoDatabase database,
+            FenceCollection fence,
+            OperationCollection operations,
+            WriterCollection writers,
+            Predecessors predecessors) {
         this.database = database;
         this.fence = fence;
         this.operations = operations;
         this.writers = writers;
+        this.predecessors = predecessors;
     }
 
     /** @param fences makes the fence of a resource; tests plant faults there */
@@ -34,11 +40,14 @@ final class GuardCollections {
         MongoDatabase database = Majority.database(client, options.database(), options.timeout());
         MongoDatabase inTransactions = Majority.database(client, options.database());
         MongoDatabase admin = Majority.database(client, "admin", options.timeout());
+        WriterCollection writers = new WriterCollection(database, options.resource());
         return new GuardCollections(
                 database,
                 fences.apply(inTransactions, options.resource()),
                 new OperationCollection(inTransactions, options.resource(), retention),
-                new WriterCollection(database, admin, options.resource()));
+                writers,
+                new Predecessors(
+                        admin, new FenceCollection(database, options.resource()), writers, options.resource()));
     }
 
     /**
@@ -79,5 +88,9 @@ final class GuardCollections {
 
     WriterCollection writers() {
         return writers;
+    }
+
+    Predecessors predecessors() {
+        return predecessors;
     }
 }

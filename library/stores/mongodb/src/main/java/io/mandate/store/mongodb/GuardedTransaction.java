@@ -159,7 +159,7 @@ final class GuardedTransaction {
                 throw failure;
             }
             abort();
-            collections.writers().abortEarlier(term);
+            collections.predecessors().abort(term, true);
             return false;
         }
     }

@@ -90,7 +90,10 @@ public final class MongoDocumentGuard implements Guard<Document> {
         return new MongoDocumentGuard(documents, id, limit, retention);
     }
 
-    /** With another number of operations that the document remembers: 1 to 1,000. An earlier one may be done again. */
+    /**
+     * With another number of operations that the document remembers: 1 to 1,000. An earlier one may be done again. The
+     * operations of a guard with another number are counted apart.
+     */
     public MongoDocumentGuard withRetention(int operations) {
         if (operations < 1 || operations > RETENTION_MAX) {
             throw new IllegalArgumentException("a retention of " + operations + " operations is not between 1 and "
@@ -151,7 +154,7 @@ public final class MongoDocumentGuard implements Guard<Document> {
     }
 
     private <T extends @Nullable Object> T write(Term term, Change<T> change) {
-        nested.refuse(term.token());
+        nested.refuse(term);
         long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
         for (int conflicts = 0; ; conflicts++) {
             term.requireValid(Duration.ZERO);
@@ -160,7 +163,7 @@ public final class MongoDocumentGuard implements Guard<Document> {
             Document draft = content(seen == null ? new BsonDocument("_id", id) : seen);
             T result;
             try {
-                result = nested.run(term.token(), () -> change.make(draft, stamp));
+                result = nested.run(term, () -> change.make(draft, stamp));
             } catch (Exception failure) {
                 throw GuardException.unchecked(options.resource(), term, failure);
             }

@@ -5,19 +5,21 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.NestedWrites;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Guards data in MongoDB by transactions. Each write carries the fencing token of its term, and is refused if a larger
@@ -40,19 +42,22 @@ import org.jspecify.annotations.Nullable;
  * they came.
  */
 public final class MongoGuard implements Guard<ClientSession> {
-    /** Writers wait here without a connection. A writer of an earlier term that hangs holds only that term's turn. */
-    private record Turn(long token, ReentrantLock lock) {}
+    private static final Logger LOG = LoggerFactory.getLogger(MongoGuard.class);
 
     private final MongoClient client;
     private final GuardOptions options;
     private final GuardCollections collections;
     private final NestedWrites nested;
-    private final AtomicReference<Turn> turn = new AtomicReference<>(new Turn(0, new ReentrantLock(true)));
+    private final Turns turns;
+
+    /** The term that has last taken the fence in a transaction of the caller's. */
+    private volatile Fence lastOfCaller = Fence.NONE;
 
     MongoGuard(MongoClient client, GuardOptions options, GuardCollections collections) {
         this.client = client;
         this.options = options;
         this.collections = collections;
+        this.turns = new Turns(options);
         this.nested = new NestedWrites(List.of(client, options.database(), options.resource()), options.resource());
     }
 
@@ -99,7 +104,7 @@ public final class MongoGuard implements Guard<ClientSession> {
     /**
      * Shuts out earlier terms within a transaction of the caller's, and all other writers until that ends: for
      * transactions that a framework begins. Abort the transaction after any exception. If its process pauses, the
-     * successor waits for the server's {@code transactionLifetimeLimitSeconds}.
+     * successor aborts the transaction.
      *
      * @throws MongoException as the driver throws it; run the transaction again if it has the label
      *     {@code TransientTransactionError}, as {@link ClientSession#withTransaction} does
@@ -116,13 +121,32 @@ public final class MongoGuard implements Guard<ClientSession> {
         }
         term.requireValid(Duration.ZERO);
         collections.create();
+        Fence own = Fence.of(term);
+        forSpeed(() -> {
+            // A conflict would abort the transaction, and not every framework runs it again.
+            if (!own.equals(lastOfCaller)) {
+                collections.predecessors().abort(term, false);
+            }
+            collections.writers().announceCaller(session, term);
+        });
         try {
             collections.fence().advance(session, term);
+            lastOfCaller = own;
         } catch (MongoException failure) {
             if (Failures.has(failure, Failures.WRITE_CONFLICT)) {
-                collections.writers().abortEarlier(term);
+                forSpeed(() -> collections.predecessors().abort(term, true));
             }
             throw failure;
+        }
+    }
+
+    /** Runs requests outside of the caller's transaction, which only spare a successor a wait. */
+    private static void forSpeed(Runnable requests) {
+        try {
+            requests.run();
+        } catch (MongoException failure) {
+            // The transaction meets the same trouble, and its error has the label by which callers run it again.
+            LOG.debug("writers-unavailable cause=\"{}\"", LogText.escaped(Causes.describe(failure)));
         }
     }
 
@@ -149,7 +173,7 @@ public final class MongoGuard implements Guard<ClientSession> {
 
     private <T extends @Nullable Object> T lend(Term term, ClientSession session, GuardedWork<ClientSession, T> work)
             throws Exception {
-        return nested.run(term.token(), () -> work.run(LentSession.of(session)));
+        return nested.run(term, () -> work.run(LentSession.of(session)));
     }
 
     /** A failure of the guard's own request is not the work's, which passes as it is. */
@@ -162,26 +186,8 @@ public final class MongoGuard implements Guard<ClientSession> {
     }
 
     private <T extends @Nullable Object> T write(Term term, GuardedWork<ClientSession, T> work) {
-        nested.refuse(term.token());
+        nested.refuse(term);
         term.requireValid(Duration.ZERO);
-        Turn latest = turn.updateAndGet(
-                last -> last.token() < term.token() ? new Turn(term.token(), new ReentrantLock(true)) : last);
-        ReentrantLock lock = latest.token() == term.token() ? latest.lock() : new ReentrantLock();
-        try {
-            if (!lock.tryLock(options.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
-                throw GuardException.nothingWritten(
-                        options.resource(),
-                        "it waited for other writes for " + options.timeout().toMillis()
-                                + " ms; make them shorter, or raise the timeout",
-                        null);
-            }
-        } catch (InterruptedException interrupted) {
-            throw GuardException.unchecked(options.resource(), term, interrupted);
-        }
-        try {
-            return GuardedTransaction.run(client, options, collections, term, work);
-        } finally {
-            lock.unlock();
-        }
+        return turns.<T>run(term, () -> GuardedTransaction.run(client, options, collections, term, work));
     }
 }

@@ -7,33 +7,44 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
+import com.mongodb.session.ServerSession;
 import io.mandate.election.Term;
 import java.util.ArrayList;
 import java.util.List;
-import org.bson.BsonArray;
+import java.util.OptionalLong;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
 import org.bson.conversions.Bson;
 
 /**
- * The sessions that write to resources now: {@code {_id: session, resource, election, token}}. MongoDB does not tell
- * which transaction holds a document, and ends one only after a minute. So each writer names its session here before
- * its transaction, and a successor that finds the fence held kills the sessions of smaller tokens. Only speed depends
- * on this collection, so its writes wait for no majority.
+ * The sessions that write to resources. MongoDB does not tell which transaction holds a document, so each writer names
+ * its session here before it takes the fence, for {@link Predecessors}. Only speed depends on this collection, so its
+ * writes wait for no majority.
+ *
+ * <pre>
+ * {_id: session, resource, election, token}                  a transaction of the guard, whose commit removes it
+ * {_id: {resource, election, token, session}, transaction}   the session's latest guarded transaction of a caller
+ * </pre>
+ *
+ * <p>A caller's transaction may not see its document, so later terms remove those. No transaction writes them, and no
+ * release finds them.
  */
 final class WriterCollection {
     static final String NAME = "mandate_writer";
 
-    /** Of one try; a leader has one session for each guard of the resource. */
-    private static final int KILLS_MAX = 1_000;
+    /**
+     * A session that may hold the fence.
+     *
+     * @param transaction its number; empty if the session is the guard's own
+     */
+    record Writer(BsonDocument session, String election, long token, OptionalLong transaction) {}
 
     private final MongoCollection<BsonDocument> writers;
-    private final MongoDatabase admin;
     private final String resource;
 
-    WriterCollection(MongoDatabase database, MongoDatabase admin, String resource) {
+    WriterCollection(MongoDatabase database, String resource) {
         this.writers = database.getCollection(NAME, BsonDocument.class).withWriteConcern(WriteConcern.W1);
-        this.admin = admin;
         this.resource = resource;
     }
 
@@ -51,7 +62,7 @@ final class WriterCollection {
 
     /** Within the transaction, so that its commit removes the session, and those that crashed leaders have left. */
     void withdrawOnCommit(ClientSession session, Term term) {
-        writers.deleteMany(session, Filters.or(own(session), earlier(term)));
+        writers.deleteMany(session, Filters.or(own(session), earlier("", term.token())));
     }
 
     /** After a write that did not commit. */
@@ -59,26 +70,47 @@ final class WriterCollection {
         writers.deleteOne(own(session));
     }
 
-    /** The server kills only sessions of this client's user. The transaction of a killed one can never commit. */
-    void abortEarlier(Term term) {
-        List<BsonValue> sessions = writers.find(earlier(term))
-                .limit(KILLS_MAX)
-                .map(writer -> writer.get("_id"))
+    /** Names the open transaction of a caller's session, from outside of it. */
+    void announceCaller(ClientSession session, Term term) {
+        ServerSession named = session.getServerSession();
+        BsonDocument id = new BsonDocument("resource", new BsonString(resource))
+                .append("election", new BsonString(term.election()))
+                .append("token", new BsonInt64(term.token()))
+                .append("session", named.getIdentifier());
+        writers.updateOne(
+                Filters.eq(id),
+                Updates.set("transaction", named.getTransactionNumber()),
+                new UpdateOptions().upsert(true));
+    }
+
+    /** Returns the writers of both kinds whose tokens are smaller. */
+    List<Writer> below(long token) {
+        return writers.find(Filters.or(earlier("", token), earlier("_id.", token)))
+                .map(WriterCollection::parse)
                 .into(new ArrayList<>());
-        // An empty list would stand for all sessions of the user.
-        if (!sessions.isEmpty()) {
-            admin.runCommand(new BsonDocument("killSessions", new BsonArray(sessions)));
-        }
+    }
+
+    private static Writer parse(BsonDocument found) {
+        BsonDocument id = found.getDocument("_id");
+        boolean ofCaller = found.isNumber("transaction");
+        BsonDocument term = ofCaller ? id : found;
+        return new Writer(
+                ofCaller ? id.getDocument("session") : id,
+                term.getString("election").getValue(),
+                term.getNumber("token").longValue(),
+                ofCaller ? OptionalLong.of(found.getNumber("transaction").longValue()) : OptionalLong.empty());
+    }
+
+    /** Removes the transactions of callers that the fence, which has this token, lets pass no more. */
+    void forgetCallersBelow(long token) {
+        writers.deleteMany(earlier("_id.", token));
     }
 
     private static Bson own(ClientSession session) {
         return Filters.eq(session.getServerSession().getIdentifier());
     }
 
-    private Bson earlier(Term term) {
-        return Filters.and(
-                Filters.eq("resource", resource),
-                Filters.eq("election", term.election()),
-                Filters.lt("token", term.token()));
+    private Bson earlier(String path, long token) {
+        return Filters.and(Filters.eq(path + "resource", resource), Filters.lt(path + "token", token));
     }
 }

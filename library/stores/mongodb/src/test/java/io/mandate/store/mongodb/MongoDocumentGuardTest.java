@@ -122,4 +122,17 @@ class MongoDocumentGuardTest extends GuardConformance<Document> {
                     .hasMessageContaining("nothing was written");
         }
     }
+
+    @Test
+    void aGuardKeepsTheOperationsOfOneWithALongerRetention() {
+        open().withRetention(2).once(term, "invoice", document -> "first");
+        MongoDocumentGuard frequent = open().withRetention(1);
+        for (String reminder : List.of("a", "b", "c")) {
+            frequent.once(term, reminder, document -> "first");
+        }
+
+        assertThat(open().withRetention(2).once(term, "invoice", document -> "second"))
+                .isEqualTo("first");
+        assertThat(frequent.once(term, "b", document -> "second")).isEqualTo("second");
+    }
 }

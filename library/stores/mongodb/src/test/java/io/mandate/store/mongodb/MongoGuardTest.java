@@ -9,10 +9,12 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("servers")
@@ -59,6 +62,108 @@ class MongoGuardTest {
 
         assertThat(ledger.entries()).containsExactly("new");
         assertThat(announcedWriters()).isZero();
+    }
+
+    private static ClientSession inTransaction() {
+        ClientSession session = Shared.CLIENT.startSession();
+        session.startTransaction();
+        return session;
+    }
+
+    private static Term ofCounter(int counter, long token) {
+        TermOrigin origin = new TermOrigin(token, TermOrigin.writer(counter, token), 1, List.of());
+        return StoppedTerm.of("billing", "candidate", token, origin);
+    }
+
+    /** The successor's own transaction is not run again, as under a framework. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aHolderThatIsPausedInItsOwnTransactionIsAborted(boolean firstWrite, boolean successorInItsOwn) {
+        if (!firstWrite) {
+            guard.fence(old);
+        }
+        try (ClientSession paused = inTransaction()) {
+            ledger.append(paused, Shared.CLIENT, "before the fence");
+            guard.once(old, paused, "7", ledger.appending("old"));
+
+            MongoGuard next = ledger.guard(Shared.CLIENT);
+            if (successorInItsOwn) {
+                try (ClientSession own = inTransaction()) {
+                    next.once(successor, own, "7", ledger.appending("new"));
+                    own.commitTransaction();
+                }
+            } else {
+                next.once(successor, "7", ledger.appending("new"));
+            }
+
+            assertThatThrownBy(paused::commitTransaction).matches(e -> Failures.has(e, Failures.NO_SUCH_TRANSACTION));
+        }
+        assertThat(ledger.entries()).containsExactly("new");
+    }
+
+    @Test
+    void aSessionThatHasGoneOnToOtherWorkIsLeftAloneAndLaterForgotten() {
+        try (ClientSession reused = inTransaction()) {
+            guard.fence(old, reused);
+            reused.commitTransaction();
+            reused.startTransaction();
+            ledger.append(reused, Shared.CLIENT, "not guarded");
+
+            for (Term term : List.of(successor, StoppedTerm.of("billing", "c", 3))) {
+                try (ClientSession own = inTransaction()) {
+                    guard.fence(term, own);
+                    own.commitTransaction();
+                }
+            }
+
+            reused.commitTransaction();
+        }
+        assertThat(ledger.entries()).containsExactly("not guarded");
+        assertThat(collection(WriterCollection.NAME)
+                        .distinct("_id.token", Filters.eq("_id.resource", ledger.name), Long.class))
+                .containsExactlyInAnyOrder(2L, 3L);
+    }
+
+    @Test
+    void aLargerTokenThatTheFenceRefusesAbortsNobody() {
+        Term rightful = ofCounter(1, 5);
+        guard.fence(rightful);
+        try (ClientSession holding = inTransaction();
+                ClientSession foreign = inTransaction()) {
+            guard.once(rightful, holding, "7", ledger.appending("rightful"));
+
+            assertThatThrownBy(() -> guard.fence(ofCounter(2, 9))).isInstanceOf(StaleTokenException.class);
+            assertThatThrownBy(() -> guard.fence(ofCounter(2, 9), foreign)).isInstanceOf(StaleTokenException.class);
+
+            holding.commitTransaction();
+        }
+        assertThat(ledger.entries()).containsExactly("rightful");
+    }
+
+    @Test
+    void theWriterDoesNotOutliveAWriteOfARelease() {
+        guard.fence(ofCounter(1, 5));
+        collection(FenceCollection.NAME)
+                .updateOne(
+                        Filters.eq(ledger.name), Updates.combine(Updates.set("token", 6L), Updates.inc("version", 1L)));
+
+        assertThatThrownBy(() -> guard.fence(ofCounter(2, 6))).isInstanceOf(StaleTokenException.class);
+        guard.fence(ofCounter(2, 7));
+        assertThatThrownBy(() -> guard.fence(ofCounter(1, 8))).isInstanceOf(StaleTokenException.class);
+    }
+
+    @Test
+    void anOperationWithinAnotherOneIsRecordedInItsSessionAndRefusedOutsideOfIt() {
+        guard.once(old, "batch", session -> {
+            guard.once(old, session, "item", ledger.appending("first"));
+            assertThatThrownBy(() -> guard.once(old, "other", ledger.appending("outside")))
+                    .isInstanceOf(IllegalStateException.class);
+            return "done";
+        });
+
+        assertThat(guard.once(old, "batch", ledger.appending("again"))).isEqualTo("done");
+        assertThat(guard.once(old, "item", ledger.appending("again"))).isEqualTo("first");
+        assertThat(ledger.entries()).containsExactly("first");
     }
 
     @Test

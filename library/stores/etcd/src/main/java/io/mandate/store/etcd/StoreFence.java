@@ -1,0 +1,84 @@
+package io.mandate.store.etcd;
+
+import com.google.protobuf.ByteString;
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import io.mandate.etcdapi.KeyValue;
+import io.mandate.etcdapi.TxnRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The fence of a {@link StoreGuard}, which each term replaces before its first write. A leader's key alone does not
+ * tell its term from one that another store, or this one before a restore, has given the same creation.
+ *
+ * <p>The releases know only the key with the election's name, and compare its whole value. So token and writer have a
+ * second key, which counts only if both were written at one revision. Thread-safe.
+ */
+final class StoreFence {
+    private static final Pattern TERM = Pattern.compile("(\\d{1,19}) (\\d{1,18})");
+
+    private final EtcdStore store;
+    private final String resource;
+    private final ByteString electionKey;
+    private final ByteString termKey;
+
+    StoreFence(EtcdStore store, String resource) {
+        this.store = store;
+        this.resource = resource;
+        this.electionKey = ByteString.copyFromUtf8(resource + "/mandate/election");
+        this.termKey = ByteString.copyFromUtf8(resource + "/mandate/term");
+    }
+
+    /** The key whose version changes with the fence. */
+    ByteString key() {
+        return electionKey;
+    }
+
+    /** Makes the fence the term's, and returns its version. Fails as {@link Fence#admit} does. */
+    CompletableFuture<Long> take(Term term) {
+        return take(term, 0);
+    }
+
+    /** Each further round follows a write of another term, or of this one with a lost answer. */
+    private CompletableFuture<Long> take(Term term, long version) {
+        Fence own = Fence.of(term);
+        TxnRequest txn = TxnRequest.newBuilder()
+                .addCompare(Transactions.isAt(electionKey, version))
+                .addSuccess(Transactions.put(electionKey, ByteString.copyFromUtf8(own.election()), 0))
+                .addSuccess(Transactions.put(termKey, ByteString.copyFromUtf8(own.token() + " " + own.writer()), 0))
+                .addFailure(Transactions.get(electionKey))
+                .addFailure(Transactions.get(termKey))
+                .build();
+        return store.writes().transact(txn, 0, attempt -> {}).thenCompose(answer -> {
+            if (answer.getSucceeded()) {
+                own.admit(resource, term);
+                return CompletableFuture.completedFuture(answer.getHeader().getRevision());
+            }
+            List<KeyValue> election = answer.getResponses(0).getResponseRange().getKvsList();
+            if (election.isEmpty()) {
+                return take(term, 0);
+            }
+            long seen = election.get(0).getModRevision();
+            Fence present = parse(
+                    election.get(0), answer.getResponses(1).getResponseRange().getKvsList());
+            return present.admit(resource, term).equals(present)
+                    ? CompletableFuture.completedFuture(seen)
+                    : take(term, seen);
+        });
+    }
+
+    private static Fence parse(KeyValue election, List<KeyValue> terms) {
+        String name = election.getValue().toStringUtf8();
+        for (KeyValue term : terms) {
+            Matcher fields = TERM.matcher(term.getValue().toStringUtf8());
+            if (term.getModRevision() == election.getModRevision() && fields.matches()) {
+                return new Fence(name, Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2)));
+            }
+        }
+        // A release has written it. Any token above 0 binds the resource to the election.
+        return new Fence(name, 1);
+    }
+}

@@ -1,0 +1,148 @@
+package io.mandate.store.mongodb;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.MongoDatabase;
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.spi.StoredElections;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.store.mongodb.WriterCollection.Writer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the guarded transactions of smaller tokens, which MongoDB itself would do only after a minute. The transaction
+ * of a killed session can never commit. Thread-safe.
+ *
+ * <p>A session of the caller's goes on to other work after its guarded transaction. So it is killed only if the server
+ * shows that this very transaction is open.
+ */
+final class Predecessors {
+    private static final Logger LOG = LoggerFactory.getLogger(Predecessors.class);
+
+    /** A transaction that cannot be seen may also have ended a moment ago. */
+    private static final long UNSEEN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** A transaction that the server has not ended; its session has an {@code id}, and its user's {@code uid}. */
+    private record Open(BsonDocument session, long transaction) {
+        boolean isOf(Writer writer) {
+            return session.getBinary("id").equals(writer.session().getBinary("id"))
+                    && writer.transaction().orElse(transaction) == transaction;
+        }
+    }
+
+    /** When a term first met a transaction that it could not see. */
+    private record Wait(Fence term, long sinceNanos) {}
+
+    private final MongoDatabase admin;
+    private final FenceCollection fences;
+    private final WriterCollection writers;
+    private final String resource;
+    private final AtomicReference<Wait> wait = new AtomicReference<>(new Wait(Fence.NONE, 0));
+    private final AtomicBoolean warned = new AtomicBoolean();
+
+    /** @param fences is read outside of transactions */
+    Predecessors(MongoDatabase admin, FenceCollection fences, WriterCollection writers, String resource) {
+        this.admin = admin;
+        this.fences = fences;
+        this.writers = writers;
+        this.resource = resource;
+    }
+
+    /**
+     * Ends them, unless the fence refuses the term.
+     *
+     * @param blocked whether the term has just met a write conflict at the fence
+     * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
+     */
+    void abort(Term term, boolean blocked) {
+        List<Writer> earlier = writers.below(term.token());
+        if (earlier.isEmpty()) {
+            return;
+        }
+        Fence committed = fences.committed();
+        Fence own = committed.admit(resource, term);
+        if (earlier.stream().anyMatch(writer -> writer.token() < committed.token())) {
+            writers.forgetCallersBelow(committed.token());
+        }
+        // Before the first write, only a move makes the tokens of another election comparable.
+        boolean moved = StoredElections.creationOf(term) != term.token();
+        List<Writer> holders = earlier.stream()
+                .filter(writer -> writer.token() >= committed.token())
+                .filter(writer -> moved
+                        || writer.election().equals(term.election())
+                        || writer.election().equals(committed.election()))
+                .toList();
+        if (!holders.isEmpty() && !kill(holders) && blocked && !own.equals(committed)) {
+            Wait first = wait.updateAndGet(last -> last.term.equals(own) ? last : new Wait(own, System.nanoTime()));
+            if (System.nanoTime() - first.sinceNanos > UNSEEN_NANOS_MAX) {
+                warn("inprog and killAnySession");
+            }
+        }
+    }
+
+    /** Returns false if one of them may be open under another user. */
+    private boolean kill(List<Writer> holders) {
+        List<Open> ofAllUsers = open(true);
+        List<Open> visible = ofAllUsers != null ? ofAllUsers : open(false);
+        boolean found = false;
+        for (Writer holder : holders) {
+            Optional<Open> open = visible == null
+                    ? Optional.empty()
+                    : visible.stream().filter(each -> each.isOf(holder)).findFirst();
+            found |= open.isPresent();
+            if (open.isPresent() || holder.transaction().isEmpty()) {
+                // Without a uid the server takes the session for one of this user's.
+                kill(open.map(Open::session).orElse(holder.session()));
+            }
+        }
+        return found || ofAllUsers != null;
+    }
+
+    private void kill(BsonDocument session) {
+        try {
+            admin.runCommand(new BsonDocument("killSessions", new BsonArray(List.of(session))));
+        } catch (MongoCommandException refused) {
+            if (!Failures.isRefusedLogin(refused)) {
+                throw refused;
+            }
+            warn("killAnySession");
+        }
+    }
+
+    /** Null if the server refuses to tell. */
+    private @Nullable List<Open> open(boolean allUsers) {
+        List<BsonDocument> pipeline = List.of(
+                BsonDocument.parse("{$currentOp: {idleSessions: true, allUsers: " + allUsers + "}}"),
+                BsonDocument.parse("{$match: {lsid: {$exists: true}, 'transaction.parameters': {$exists: true}}}"),
+                BsonDocument.parse(
+                        "{$project: {'lsid.id': 1, 'lsid.uid': 1, n: '$transaction.parameters.txnNumber'}}"));
+        try {
+            return admin.aggregate(pipeline, BsonDocument.class)
+                    .map(found -> new Open(
+                            found.getDocument("lsid"), found.getNumber("n").longValue()))
+                    .into(new ArrayList<>());
+        } catch (MongoCommandException refused) {
+            return null;
+        }
+    }
+
+    private void warn(String missing) {
+        if (warned.compareAndSet(false, true)) {
+            LOG.warn(
+                    "predecessor-not-ended resource={} consequence=\"{}\" remedy=\"{}\"",
+                    LogText.word(resource),
+                    "writes wait until MongoDB ends its transaction, after transactionLifetimeLimitSeconds",
+                    "give all candidates the same user, or grant this one " + missing + " on the cluster");
+        }
+    }
+}
