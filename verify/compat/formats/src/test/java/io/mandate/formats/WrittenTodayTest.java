@@ -2,13 +2,19 @@ package io.mandate.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.election.Election;
+import io.mandate.election.ElectionBuilder;
+import io.mandate.election.ElectionRuntime;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.formats.library.GuardedLedger;
 import io.mandate.formats.library.JobsFixture;
 import io.mandate.formats.library.KeysFixture;
 import io.mandate.formats.library.RecordsFixture;
 import io.mandate.formats.node.KeyDump;
 import io.mandate.formats.stores.RecordServer;
+import io.mandate.testkit.SimulatedStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,13 +34,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Releases share stores and resources with the present library, so they must read what is written today. The present
- * library writes the fixtures again, and their lines must have the same fields as those of 771cf597, and as those of
- * 1230f2af apart from the additions that this release skips.
+ * library writes the fixtures again, and their lines must have the same fields as those of 771cf597 and 1230f2af, apart
+ * from the additions that a release skips. Each addition is named here.
  */
 @Tag("integration")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WrittenTodayTest {
     private static final String MARK = "-x<mark>";
+
+    /** No release reads a key below {@code mandate/origin/}. */
+    private static final String[] COUNTER = {"mandate/origin/counter", "mandate-counter-1\t#\t#"};
+
+    /** The token and the writer of a {@code StoreGuard}, in a key that no release reads. */
+    private static final String[] TERM_OF_STORE_GUARD = {"shop/mandate/term", "# #"};
 
     @TempDir
     Path today;
@@ -46,13 +58,14 @@ class WrittenTodayTest {
     void keysAndValuesHaveTheFieldsOfTheReleases() throws Exception {
         KeysFixture.write(today, scratch);
 
-        Set<String> shapes = shapesOfKeys(today, key -> true);
+        Set<String> shapes = without(without(shapesOfKeys(today, key -> true), COUNTER), TERM_OF_STORE_GUARD);
         Set<String> released = shapesOfKeys(Release.THIRD.fixture("keys"), key -> true);
         // Only a process on Linux has a mark.
         assertThat(OS.LINUX.isCurrentOs() ? shapes : withoutMarks(shapes))
                 .isEqualTo(OS.LINUX.isCurrentOs() ? released : withoutMarks(released));
         // The second release does not read the records and listings of jobs.
-        assertThat(withoutMarks(shapesOfKeys(today, key -> !key.matches("mandate/history/.*/jobs?/=.*"))))
+        Set<String> withoutJobs = shapesOfKeys(today, key -> !key.matches("mandate/history/.*/jobs?/=.*"));
+        assertThat(withoutMarks(without(without(withoutJobs, COUNTER), TERM_OF_STORE_GUARD)))
                 .isEqualTo(shapesOfKeys(Release.SECOND.fixture("keys"), key -> true));
     }
 
@@ -60,8 +73,66 @@ class WrittenTodayTest {
     void jobsHaveTheFieldsOfTheLatestRelease() throws Exception {
         JobsFixture.write(today, scratch);
 
-        assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+        assertThat(withoutMarks(without(shapesOfKeys(today, key -> true), COUNTER)))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.THIRD.fixture("jobs"), key -> true)));
+    }
+
+    @Test
+    void aMoveAddsAKeyForEachNameThatNoReleaseReads() throws Exception {
+        try (LeaseStore store = SimulatedStore.inMemory();
+                ElectionRuntime runtime = ElectionRuntime.create()) {
+            ElectionBuilder renamed = Election.on(store).runtime(runtime).name("invoices/eu");
+            assertThat(renamed.move("rename").formerName("billing").run()).isTrue();
+
+            assertThat(shapes(store.list("mandate/origin/", 10).toCompletableFuture().join().stream()
+                            .flatMap(key -> Stream.concat(
+                                    Stream.of(key.key()), key.value().lines()))))
+                    .containsExactlyInAnyOrder(
+                            COUNTER[0],
+                            COUNTER[1],
+                            "mandate/origin/=billing",
+                            "mandate/origin/=invoices%2Feu",
+                            "mandate-move-1",
+                            "move\tbilling\t#\trename",
+                            "move\tinvoices/eu\t#\trename",
+                            "arrival\t#\t#\t#\ttogether",
+                            "former\tbilling");
+        }
+    }
+
+    /** The lines that a guard adds to those of the releases. */
+    private static String[] additionsOf(GuardedLedger.Kind kind) {
+        return switch (kind) {
+            // The id and the result of one more operation.
+            case FILE -> new String[] {"\tmandatewriter\t#\t#", "retention\t#\t#\tinvoice # ü\tinvoice #"};
+            case MONGODB -> new String[] {"      \"writer\": {", "      \"writerVersion\": {"};
+            case MONGODB_DOCUMENT ->
+                new String[] {
+                    "        \"writer\": {",
+                    "            \"kept\": {",
+                    "              \"$numberInt\": \"#\"",
+                    "            }"
+                };
+            case KAFKA ->
+                new String[] {"        \"headers\": \"mandate-writer=#\"", "        \"headers\": \"mandate-kept=#\""};
+            case OBJECT, H2, POSTGRESQL -> new String[0];
+        };
+    }
+
+    @Test
+    void theWriterOfAnObjectIsInTheIdsOfItsWritesAndThatOfATableInTheVersionOfItsFence() throws Exception {
+        GuardedLedger.write(GuardedLedger.Kind.OBJECT, today, scratch);
+        GuardedLedger.write(GuardedLedger.Kind.H2, today, scratch);
+
+        assertThat(today.resolve("object.json"))
+                .content(StandardCharsets.UTF_8)
+                .containsPattern("mandate-writes\": \"([\\w-]{12}[0-9a-z]{8}\\.){3}absent\"");
+        long version = Files.readAllLines(today.resolve("h2.sql")).stream()
+                .filter(row -> row.startsWith("INSERT INTO MANDATE_FENCE"))
+                .mapToLong(row -> Long.parseLong(row.replaceAll(".*, (\\d+)\\);", "$1")))
+                .findFirst()
+                .orElseThrow();
+        assertThat(version >>> 62).as("the bit that announces a writer").isOne();
     }
 
     @ParameterizedTest
@@ -70,7 +141,7 @@ class WrittenTodayTest {
         GuardedLedger.write(kind, today, scratch);
 
         for (Release release : List.of(Release.SECOND, Release.THIRD)) {
-            assertThat(shapes(today.resolve(file)))
+            assertThat(without(shapes(today.resolve(file)), additionsOf(kind)))
                     .as("%s", release)
                     .isEqualTo(shapes(release.fixture("guards/" + file)));
         }
@@ -82,7 +153,8 @@ class WrittenTodayTest {
     void guardsOnMongoDbAndKafkaWriteTheFieldsOfTheLatestRelease(GuardedLedger.Kind kind) throws Exception {
         GuardedLedger.write(kind, today, scratch);
 
-        assertThat(shapes(kind.in(today))).isEqualTo(shapes(kind.in(Release.THIRD.fixture("guards"))));
+        assertThat(without(withoutCommas(shapes(kind.in(today))), additionsOf(kind)))
+                .isEqualTo(withoutCommas(shapes(kind.in(Release.THIRD.fixture("guards")))));
     }
 
     /** The reader of a record stops after the last field that it knows, so a field may be added at the end. */
@@ -90,11 +162,28 @@ class WrittenTodayTest {
     void recordsHaveTheFieldsOfTheReleasesAndALeaseAlsoHasTheTimeOfItsWrite() throws Exception {
         RecordsFixture.write(RecordServer.Kind.H2, today, scratch, RecordsFixture.LONG_TTL);
 
-        assertThat(withoutMarks(shapes(today.resolve("h2.sql"))))
+        String counter = "INSERT INTO MANDATE VALUES ('keys/#', '#::#-#-#-#-#', STRINGTOUTF8('# mandate-keys-2 # # # "
+                + COUNTER[0] + " # " + COUNTER[1] + " # # # '), '');";
+        assertThat(withoutMarks(without(shapes(today.resolve("h2.sql")), counter)))
                 .isEqualTo(withoutMarks(shapes(Release.THIRD.fixture("records/h2.sql"))))
                 .containsExactlyInAnyOrderElementsOf(shapes(Release.SECOND.fixture("records/h2.sql")).stream()
                         .map(row -> row.replace("mandate-lease-2 # # # # # ", "mandate-lease-2 # # # # # # "))
                         .toList());
+    }
+
+    /** Removes additions, which must be there. */
+    private static Set<String> without(Set<String> shapes, String... additions) {
+        Set<String> rest = new TreeSet<>(shapes);
+        for (String addition : additions) {
+            assertThat(rest).contains(addition);
+            rest.remove(addition);
+        }
+        return rest;
+    }
+
+    /** In JSON, an addition gives the field before it a comma. */
+    private static Set<String> withoutCommas(Set<String> shapes) {
+        return shapes.stream().map(shape -> shape.replaceAll(",$", "")).collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static Set<String> shapesOfKeys(Path fixture, Predicate<String> read) throws IOException {
@@ -122,7 +211,7 @@ class WrittenTodayTest {
                         .replaceAll("(?<=^owners |^previous |^mandate-plan-1z ).*", "<partitions>")
                         .replaceAll("(?<=mandate-writes\": \").*(?=\\.absent)", "<writes>")
                         .replaceAll("(?<=u0000mandate ).*", "<write and content>")
-                        .replaceAll("(?<!mandate-[a-z]{4,6}[- ])\\b\\p{XDigit}+\\b", "#"))
+                        .replaceAll("(?<!mandate-[a-z]{4,7}[- ])\\b\\p{XDigit}+\\b", "#"))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 }

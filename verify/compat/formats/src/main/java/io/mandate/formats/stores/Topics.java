@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.mandate.fixtures.KafkaBroker;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,10 +17,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -27,11 +31,24 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 
 /** A real Kafka. Its topics have one partition, and are saved with their own settings and their committed records. */
 public final class Topics implements Saved {
-    /** The key and the value of a record. */
-    public record Message(String key, String value) {}
+    /**
+     * A record.
+     *
+     * @param headers as {@code name=value}; null if it has none. They are saved, but not loaded: no fixture has any
+     */
+    public record Message(
+            String key, String value, @Nullable String headers) {
+        static Message of(ConsumerRecord<String, String> read) {
+            String headers = Stream.of(read.headers().toArray())
+                    .map(header -> header.key() + "=" + new String(header.value(), StandardCharsets.UTF_8))
+                    .collect(Collectors.joining(" "));
+            return new Message(read.key(), read.value(), headers.isEmpty() ? null : headers);
+        }
+    }
 
     record Topic(Map<String, String> settings, List<Message> records) {}
 
@@ -56,8 +73,7 @@ public final class Topics implements Saved {
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
             eventually(topic + " is read up to " + end, () -> {
-                consumer.poll(Duration.ofMillis(50))
-                        .forEach(read -> records.add(new Message(read.key(), read.value())));
+                consumer.poll(Duration.ofMillis(50)).forEach(read -> records.add(Message.of(read)));
                 return consumer.position(partition) >= end;
             });
         }
