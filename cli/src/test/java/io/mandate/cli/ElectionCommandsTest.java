@@ -7,6 +7,7 @@ import io.mandate.cli.exit.ExitCode;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Schedule;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
@@ -64,6 +65,28 @@ class ElectionCommandsTest {
                 .join()
                 .lead()
                 .get(30, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aMoveGivesARenamedElectionItsResourcesAndIsMadeOnce() throws Exception {
+        Fence fence;
+        try (Leadership before = lead("shop", "old")) {
+            fence = Fence.NONE.admit("invoices", before.term());
+        }
+        String[] move = {"store", "--name", "rename", "--former-name", "shop", "--from", url};
+
+        assertThat(mandate("move", move).out()).containsExactly("moved store");
+        move[move.length - 1] = "etcd://127.0.0.1:1";
+        assertThat(mandate("move", move).out()).containsExactly("move rename of store was made before");
+
+        try (Leadership after = lead("store", "new")) {
+            assertThat(fence.admit("invoices", after.term()).token()).isGreaterThan(fence.token());
+            assertThat(String.join(" ", mandate("leader", "store", "-o", "json").out()))
+                    .contains(Long.toString(after.term().token()));
+        }
+        assertThat(mandate("move", "store", "--name", "far", "--above-token", "-1")
+                        .exitCode())
+                .isEqualTo(2);
     }
 
     private static String contentOnceThere(Path file) {

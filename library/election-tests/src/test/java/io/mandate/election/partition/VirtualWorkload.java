@@ -67,8 +67,12 @@ final class VirtualWorkload {
     }
 
     PartitionMembership join(String member) {
+        return join(store, member);
+    }
+
+    PartitionMembership join(SimulatedStore in, String member) {
         VirtualScheduler process = new VirtualScheduler(time, member);
-        PartitionMembership membership = process.workload(counted(store.client(process)), "orders", partitions, 1)
+        PartitionMembership membership = process.workload(counted(in.client(process)), "orders", partitions, 1)
                 .member(member)
                 .label("address", member + ":80")
                 .ttl(TTL)

@@ -153,6 +153,6 @@ public final class OriginReader {
                 LogText.escaped(store.guarantees().store()),
                 LogText.escaped(Causes.describe(Causes.unwrap(failure))),
                 "moves are not seen, and guards cannot tell this store from another one",
-                "let this user read and write the prefix " + Origins.PREFIX);
+                "let this user read the prefix " + Origins.PREFIX + " and write " + Origins.COUNTER_KEY);
     }
 }

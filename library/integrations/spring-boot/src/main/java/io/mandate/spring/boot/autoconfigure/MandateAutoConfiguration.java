@@ -119,14 +119,14 @@ public class MandateAutoConfiguration {
             MandateProperties properties,
             JobProperties jobs,
             Elections elections,
-            ApplicationCandidates candidates,
+            ObjectProvider<ApplicationCandidates> candidates,
             ObjectProvider<DataSource> dataSources,
             ConfigurableApplicationContext context) {
         Environment environment = context.getEnvironment();
         return new MoveAtStart(
                 move,
                 elections,
-                candidates,
+                candidates::getObject,
                 defaultElection(properties, environment),
                 jobs.spread(),
                 from -> StoreConfiguration.openFormer(from, dataSources, environment, context.getBeanFactory()));

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import java.util.function.Supplier;
 import io.mandate.election.ElectionMove;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
@@ -21,17 +22,20 @@ import org.springframework.context.SmartLifecycle;
 final class MoveAtStart implements SmartLifecycle {
     private final MoveProperties properties;
     private final Elections elections;
-    private final ApplicationCandidates candidates;
+    private final Supplier<ApplicationCandidates> candidates;
     private final String defaultElection;
     private final boolean spread;
     private final Function<StoreProperties, LeaseStore> stores;
     private volatile boolean running;
 
-    /** @param stores opens the former store */
+    /**
+     * @param candidates no dependency of this bean, or Spring would start them first
+     * @param stores opens the former store
+     */
     MoveAtStart(
             MoveProperties properties,
             Elections elections,
-            ApplicationCandidates candidates,
+            Supplier<ApplicationCandidates> candidates,
             String defaultElection,
             boolean spread,
             Function<StoreProperties, LeaseStore> stores) {
@@ -66,8 +70,8 @@ final class MoveAtStart implements SmartLifecycle {
     /** The elections of jobs come last, so that they are without a leader for the shortest time. */
     private List<ElectionMove> due(String name) throws InterruptedException {
         Set<String> names = new LinkedHashSet<>(properties.also());
-        names.addAll(candidates.lockNames());
-        candidates.all().stream().map(ApplicationCandidate::name).forEach(names::add);
+        names.addAll(candidates.get().lockNames());
+        candidates.get().all().stream().map(ApplicationCandidate::name).forEach(names::add);
         List<ElectionMove> due = new ArrayList<>();
         for (String election : names) {
             ElectionMove move = elections
@@ -108,6 +112,6 @@ final class MoveAtStart implements SmartLifecycle {
 
     @Override
     public int getPhase() {
-        return candidates.getPhase() - 1;
+        return DEFAULT_PHASE - 1;
     }
 }

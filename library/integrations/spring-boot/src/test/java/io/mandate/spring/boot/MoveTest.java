@@ -1,0 +1,147 @@
+package io.mandate.spring.boot;
+
+import io.mandate.election.MissedRuns;
+import io.mandate.election.Election;
+import static io.mandate.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.election.Term;
+import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
+import io.mandate.spring.boot.jdbc.TransactionalGuard;
+import io.mandate.spring.boot.jdbc.TransactionalGuards;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Rolling deployments with {@code mandate.move.*}. The job has no {@code once}, so a repeated slot shows. */
+@Tag("integration")
+class MoveTest {
+    private static final long PERIOD_MILLIS = 200;
+
+    @EnableTransactionManagement
+    static class Billing {
+        private final TransactionalGuard invoices;
+        private final TransactionalGuard parcels;
+        private final JdbcTemplate jdbc;
+
+        Billing(TransactionalGuards guards, DataSource dataSource) {
+            this.invoices = guards.of("invoices");
+            this.parcels = guards.of("parcels");
+            this.jdbc = new JdbcTemplate(dataSource);
+        }
+
+        @LeaderScheduled(name = "bill", fixedRate = PERIOD_MILLIS + "ms", missedRuns = MissedRuns.CATCH_UP)
+        @Transactional
+        public void bill(Term term, Instant slot) {
+            invoices.fence(term);
+            jdbc.update("INSERT INTO invoice VALUES (?, ?)", slot.toEpochMilli() / PERIOD_MILLIS, term.candidate());
+        }
+
+        @WithLock(name = "parcel", key = "#p0")
+        @Transactional
+        public long ship(int id) {
+            parcels.fence(CurrentTerm.get());
+            return CurrentTerm.get().token();
+        }
+    }
+
+    private final DataSource database =
+            new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    private final JdbcTemplate jdbc = new JdbcTemplate(database);
+    private final List<AnnotationConfigApplicationContext> started = new ArrayList<>();
+
+    @BeforeEach
+    void createTable() {
+        jdbc.execute("CREATE TABLE invoice (slot BIGINT, writer VARCHAR)");
+    }
+
+    @AfterEach
+    void close() {
+        started.forEach(AnnotationConfigApplicationContext::close);
+    }
+
+    private AnnotationConfigApplicationContext start(String name, String properties) {
+        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        TestPropertyValues.of("spring.application.name=shop", "mandate.candidate=" + name)
+                .and(properties.split(" "))
+                .applyTo(context);
+        context.registerBean(DataSource.class, () -> database);
+        context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database));
+        context.register(Billing.class, AopAutoConfiguration.class, MandateAutoConfiguration.class);
+        context.refresh();
+        started.add(context);
+        return context;
+    }
+
+    private void awaitWritesOf(String writer) {
+        eventually(
+                "writes of " + writer,
+                () -> jdbc.queryForList("SELECT slot FROM invoice WHERE writer = ?", Long.class, writer),
+                slots -> slots.size() >= 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mandate.store.jdbc.table=second mandate.move.from.jdbc.table=mandate",
+                "spring.application.name=store mandate.move.former-election=shop",
+                "mandate.jobs.spread=true"
+            })
+    void theNewDeploymentGoesOnWithTheNextSlotAndWithTheLocks(String change) {
+        AnnotationConfigApplicationContext old = start("old", "mandate.enabled=true");
+        long ofOldLock = old.getBean(Billing.class).ship(7);
+        awaitWritesOf("old");
+
+        AnnotationConfigApplicationContext next = start("new", change + " mandate.move.name=first");
+        old.close();
+        awaitWritesOf("new");
+
+        List<Long> slots = jdbc.queryForList("SELECT slot FROM invoice ORDER BY slot", Long.class);
+        assertThat(slots)
+                .isEqualTo(LongStream.range(slots.get(0), slots.get(0) + slots.size())
+                        .boxed()
+                        .toList());
+        assertThat(next.getBean(Billing.class).ship(7)).isGreaterThan(ofOldLock);
+    }
+
+    @Test
+    void theFormerStoreIsNotOpenedOnceTheMoveIsMade() {
+        AnnotationConfigApplicationContext first = start("first", "mandate.move.name=first");
+        awaitWritesOf("first");
+        Election election = first.getBean(ApplicationCandidates.class).in("").election().orElseThrow();
+        assertThat(eventually("a term", () -> election.history().join(), terms -> !terms.isEmpty()))
+                .as("no term before the move")
+                .allMatch(term -> term.token() > Integer.MAX_VALUE);
+        first.close();
+
+        start("second", "mandate.move.name=first mandate.move.from.url=gone:");
+
+        awaitWritesOf("second");
+    }
+
+    @Test
+    void aMoveWithoutANameOrWithAMisspeltPropertyStopsTheStart() {
+        assertThatThrownBy(() -> start("a", "mandate.move.former-election=store"))
+                .hasStackTraceContaining("Set mandate.move.name");
+        assertThatThrownBy(() -> start("a", "mandate.move.name=first mandate.move.from.ulr=x"))
+                .hasStackTraceContaining("mandate.move.from.ulr");
+    }
+}
