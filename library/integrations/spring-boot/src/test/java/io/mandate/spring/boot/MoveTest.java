@@ -1,11 +1,11 @@
 package io.mandate.spring.boot;
 
-import io.mandate.election.MissedRuns;
-import io.mandate.election.Election;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.Election;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.Term;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
@@ -80,7 +80,7 @@ class MoveTest {
 
     private AnnotationConfigApplicationContext start(String name, String properties) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-        TestPropertyValues.of("spring.application.name=shop", "mandate.candidate=" + name)
+        TestPropertyValues.of("spring.application.name=shop", "mandate.candidate=" + name, "mandate.move.timeout=1m")
                 .and(properties.split(" "))
                 .applyTo(context);
         context.registerBean(DataSource.class, () -> database);
@@ -101,7 +101,7 @@ class MoveTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "mandate.store.jdbc.table=second mandate.move.from.jdbc.table=mandate",
+                "mandate.store.jdbc.table=elections mandate.move.from.jdbc.table=mandate",
                 "spring.application.name=store mandate.move.former-election=shop",
                 "mandate.jobs.spread=true"
             })
@@ -126,7 +126,8 @@ class MoveTest {
     void theFormerStoreIsNotOpenedOnceTheMoveIsMade() {
         AnnotationConfigApplicationContext first = start("first", "mandate.move.name=first");
         awaitWritesOf("first");
-        Election election = first.getBean(ApplicationCandidates.class).in("").election().orElseThrow();
+        Election election =
+                first.getBean(ApplicationCandidates.class).in("").election().orElseThrow();
         assertThat(eventually("a term", () -> election.history().join(), terms -> !terms.isEmpty()))
                 .as("no term before the move")
                 .allMatch(term -> term.token() > Integer.MAX_VALUE);

@@ -1,6 +1,5 @@
 package io.mandate.spring.boot.autoconfigure;
 
-import java.util.function.Supplier;
 import io.mandate.election.ElectionMove;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
@@ -13,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.springframework.context.SmartLifecycle;
 
 /**
@@ -68,12 +68,21 @@ final class MoveAtStart implements SmartLifecycle {
     }
 
     /** The elections of jobs come last, so that they are without a leader for the shortest time. */
-    private List<ElectionMove> due(String name) throws InterruptedException {
+    private Set<String> names() {
         Set<String> names = new LinkedHashSet<>(properties.also());
-        names.addAll(candidates.get().lockNames());
-        candidates.get().all().stream().map(ApplicationCandidate::name).forEach(names::add);
+        if (properties.formerElection() != null && properties.from() == null) {
+            // A rename leaves the other elections and the locks as they are.
+            names.add(defaultElection);
+        } else {
+            names.addAll(candidates.get().lockNames());
+            candidates.get().all().stream().map(ApplicationCandidate::name).forEach(names::add);
+        }
+        return names;
+    }
+
+    private List<ElectionMove> due(String name) throws InterruptedException {
         List<ElectionMove> due = new ArrayList<>();
-        for (String election : names) {
+        for (String election : names()) {
             ElectionMove move = elections
                     .named(election)
                     .move(name)
