@@ -52,12 +52,11 @@ class WorkloadMoveTest {
             orders.time.runFor(Duration.ofMinutes(1));
 
             WorkloadState state = orders.answer(orders.control.state());
-            assertThat(member.owned()).hasSize(PARTITIONS).allSatisfy(partition -> {
-                long token = partition.term().token();
+            assertThat(member.owned()).hasSize(PARTITIONS).allSatisfy((partition, token) -> {
                 assertThat(token).isGreaterThan(orders.store.revision());
-                assertThat(router.owner(partition.index()).orElseThrow().token())
+                assertThat(router.owner(partition).orElseThrow().token())
                         .isEqualTo(token);
-                assertThat(state.partitions().get(partition.index()).token()).isEqualTo(token);
+                assertThat(state.partitions().get(partition).token()).isEqualTo(token);
             });
         }
     }
