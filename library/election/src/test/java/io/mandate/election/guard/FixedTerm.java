@@ -42,6 +42,12 @@ public final class FixedTerm implements TermState {
         return TermAccess.of(new FixedTerm(election, token, origin));
     }
 
+    /** The first term after a move to another counter. */
+    public static Term moved(int counter, long token) {
+        TermOrigin origin = new TermOrigin(1, TermOrigin.writer(counter, 1), token, List.of("billing"));
+        return TermAccess.of(new FixedTerm("billing", token, origin));
+    }
+
     /** Ends a term that {@link #of} made. */
     public static void end(Term term, TermEnd why) {
         ((FixedTerm) TermAccess.stateOf(term)).ended.complete(why);

@@ -1,8 +1,11 @@
 package io.mandate.election.guard.jdbc;
 
 import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.spi.jdbc.RowCount;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -10,7 +13,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Its update is one statement that compares and writes the token and increments the version, so the comparison
  * cannot be forgotten, or made too early. Different rows can be written side by side. Only the row is protected: for
  * other data use {@link JdbcGuard#update}.
+ *
+ * <p>Give the row a {@link #writer} column too. Without one it keeps only the token, and may take terms of two stores
+ * for the same one if their tokens are equal.
  *
  * <h2>Names</h2>
  *
@@ -49,12 +54,19 @@ public final class JdbcRow {
     private final TableNames table;
     private final @Nullable SqlName token;
     private final @Nullable SqlName version;
+    private final @Nullable SqlName writer;
     private final Map<SqlName, Object> key;
 
-    private JdbcRow(TableNames table, @Nullable SqlName token, @Nullable SqlName version, Map<SqlName, Object> key) {
+    private JdbcRow(
+            TableNames table,
+            @Nullable SqlName token,
+            @Nullable SqlName version,
+            @Nullable SqlName writer,
+            Map<SqlName, Object> key) {
         this.table = table;
         this.token = token;
         this.version = version;
+        this.writer = writer;
         this.key = Collections.unmodifiableMap(new LinkedHashMap<>(key));
     }
 
@@ -66,24 +78,33 @@ public final class JdbcRow {
      * @throws IllegalArgumentException if it is not a name
      */
     public static JdbcRow of(String table) {
-        return new JdbcRow(TableNames.of(table), null, null, Map.of());
+        return new JdbcRow(TableNames.of(table), null, null, null, Map.of());
     }
 
     /** The column of the token: {@code BIGINT NOT NULL DEFAULT 0}. */
     public JdbcRow token(String column) {
-        return new JdbcRow(table, SqlName.parse("column", column), version, key);
+        return new JdbcRow(table, SqlName.parse("column", column), version, writer, key);
     }
 
     /** The column of the version, which every update increments: {@code BIGINT NOT NULL DEFAULT 0}. */
     public JdbcRow version(String column) {
-        return new JdbcRow(table, token, SqlName.parse("column", column), key);
+        return new JdbcRow(table, token, SqlName.parse("column", column), writer, key);
+    }
+
+    /**
+     * The column of the {@linkplain Fence#writer writer}: {@code BIGINT NOT NULL DEFAULT 0}. With it the row refuses
+     * another term with the same token, and the terms of another store unless the election was moved there. All writers
+     * of the row must name it.
+     */
+    public JdbcRow writer(String column) {
+        return new JdbcRow(table, token, version, SqlName.parse("column", column), key);
     }
 
     /** A column of the primary key and its value; again for each further column. */
     public JdbcRow key(String column, Object value) {
         Map<SqlName, Object> more = new LinkedHashMap<>(key);
         more.put(SqlName.parse("column", column), value);
-        return new JdbcRow(table, token, version, more);
+        return new JdbcRow(table, token, version, writer, more);
     }
 
     /**
@@ -92,7 +113,8 @@ public final class JdbcRow {
      * @param connection with auto-commit on or off; off, the row stays locked until the transaction ends
      * @param values by column, as the driver's {@code setObject} takes them; at least one
      * @return false if there is no such row
-     * @throws StaleTokenException if the row has a larger token; the term is over then, and nothing was written
+     * @throws StaleTokenException if the row has a larger token, or is another term's or store's; the term is over
+     *     then, and nothing was written
      * @throws OutcomeUnknownException with auto-commit on, if the statement failed without proof that it had no effect
      * @throws SQLException of the database; after SQLState 40001 or 40P01 run the transaction again. Also if there is
      *     no such table (42S02), column (42S22) or schema (3F000)
@@ -103,20 +125,26 @@ public final class JdbcRow {
      */
     public boolean update(Term term, Connection connection, Map<String, ? extends @Nullable Object> values)
             throws SQLException {
-        Update update = described(connection, checked(values));
-        List<@Nullable Object> parameters = new ArrayList<>(update.values());
-        parameters.add(term.token());
-        parameters.addAll(key.values());
-        parameters.add(term.token());
+        Map<SqlName, @Nullable Object> named = checked(values);
+        String place = connection.getMetaData().getURL() + " " + this;
+        long seen = writer == null ? SeenWriters.beforeUpdate(place, term) : Fence.WRITER_NOT_KEPT;
+        Update update = described(connection, named, term, seen);
         try {
             boolean commits = connection.getAutoCommit();
-            int rows = execute(connection, update.sql(), parameters, commits);
+            int rows = execute(connection, update.sql(), update.parameters(), commits);
             if (rows > 1) {
                 throw new IllegalStateException("the key of " + this + " names " + rows
                         + " rows: name all columns of the primary key; "
                         + (commits ? "all were written, because auto-commit is on" : "roll back"));
             }
-            return rows == 1 || isThere(connection, term, update.select());
+            if (rows == 0) {
+                return isThere(connection, term, update.select(), place, seen);
+            }
+            if (isAnother(seen, term)) {
+                SeenWriters.forget(place, term);
+            }
+            TermAccess.stateOf(term).admitted(toString());
+            return true;
         } catch (SQLException failure) {
             if (!SqlFailures.isConflict(failure)) {
                 table.forget();
@@ -164,10 +192,9 @@ public final class JdbcRow {
     /**
      * The statements of an update.
      *
-     * @param values in the order of the parameters
-     * @param select the token of the row
+     * @param select the token of the row, and its writer if it keeps one
      */
-    private record Update(String sql, Collection<@Nullable Object> values, String select) {}
+    private record Update(String sql, List<@Nullable Object> parameters, String select) {}
 
     private Map<SqlName, @Nullable Object> checked(Map<String, ? extends @Nullable Object> values) {
         if (values.isEmpty() || values.size() > COLUMNS_MAX) {
@@ -179,7 +206,8 @@ public final class JdbcRow {
         return named;
     }
 
-    private Update described(Connection connection, Map<SqlName, @Nullable Object> values) throws SQLException {
+    private Update described(Connection connection, Map<SqlName, @Nullable Object> values, Term term, long seen)
+            throws SQLException {
         if (token == null || version == null || key.isEmpty()) {
             throw new IllegalArgumentException("the row of " + table
                     + " is not described: name its token(column), its version(column) and its key(column, value)");
@@ -188,6 +216,9 @@ public final class JdbcRow {
         columns.addAll(key.keySet());
         columns.add(token);
         columns.add(version);
+        if (writer != null) {
+            columns.add(writer);
+        }
         TableNames.Resolved resolved = table.resolve(connection, columns);
         String tokenColumn = resolved.column(token);
         String versionColumn = resolved.column(version);
@@ -196,6 +227,11 @@ public final class JdbcRow {
                 new TreeMap<>(resolved.distinguishesCase() ? Comparator.naturalOrder() : String.CASE_INSENSITIVE_ORDER);
         written.put(tokenColumn, null);
         once(written, versionColumn, null);
+        String quotedWriter = null;
+        if (writer != null) {
+            once(written, resolved.column(writer), Fence.of(term).writer());
+            quotedWriter = resolved.quoted(resolved.column(writer));
+        }
         for (Map.Entry<SqlName, @Nullable Object> value : values.entrySet()) {
             once(written, resolved.column(value.getKey()), value.getValue());
         }
@@ -210,23 +246,49 @@ public final class JdbcRow {
         for (SqlName column : key.keySet()) {
             condition.add(resolved.quoted(resolved.column(column)) + " = ?");
         }
+        Sql admits = admits(term, quotedToken, quotedWriter, seen);
+        List<@Nullable Object> parameters = new ArrayList<>(written.values());
+        parameters.add(term.token());
+        parameters.addAll(key.values());
+        parameters.addAll(admits.parameters());
+        String fence = quotedWriter == null ? quotedToken : quotedToken + ", " + quotedWriter;
         return new Update(
-                "UPDATE " + resolved.sql() + " SET " + assignments + " WHERE " + condition + " AND " + quotedToken
-                        + " <= ?",
-                written.values(),
-                "SELECT " + quotedToken + " FROM " + resolved.sql() + " WHERE " + condition);
+                "UPDATE " + resolved.sql() + " SET " + assignments + " WHERE " + condition + " AND " + admits.text(),
+                parameters,
+                "SELECT " + fence + " FROM " + resolved.sql() + " WHERE " + condition);
+    }
+
+    /** {@link Fence#admit} as a condition, for a row that keeps no election. */
+    private static Sql admits(Term term, String tokenColumn, @Nullable String writerColumn, long seen) {
+        TermOrigin origin = TermAccess.stateOf(term).origin();
+        if (writerColumn == null || origin.writer() == Fence.WRITER_NOT_KEPT) {
+            return Sql.of(tokenColumn + (isAnother(seen, term) ? " < ?" : " <= ?"), term.token());
+        }
+        long terms = 1L << TermOrigin.TERM_BITS;
+        long counter = origin.writer() - origin.writer() % terms;
+        return Sql.of("((" + tokenColumn + " = ? AND " + writerColumn + " = ?)", term.token(), origin.writer())
+                .plus(" OR (" + tokenColumn + " < ?", term.token())
+                .plus(" AND (" + tokenColumn + " < ?", counter == 0 ? term.token() : origin.since())
+                .plus(" OR COALESCE(" + writerColumn + ", 0) < " + terms)
+                .plus(" OR " + writerColumn + " BETWEEN ? AND ?)))", counter, counter + terms - 1);
+    }
+
+    private static boolean isAnother(long seen, Term term) {
+        long own = Fence.of(term).writer();
+        return seen != Fence.WRITER_NOT_KEPT && own != Fence.WRITER_NOT_KEPT && seen != own;
     }
 
     private void once(SortedMap<String, @Nullable Object> written, String column, @Nullable Object value) {
         if (written.containsKey(column)) {
             throw new IllegalArgumentException("column " + column + " of " + table
-                    + " would be written twice: omit it, the guard writes the token and the version");
+                    + " would be written twice: omit it, the guard writes the token, the version and the writer");
         }
         written.put(column, value);
     }
 
     /** After an update of no row: false if there is no such row. */
-    private boolean isThere(Connection connection, Term term, String select) throws SQLException {
+    private boolean isThere(Connection connection, Term term, String select, String place, long seen)
+            throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             set(statement, new ArrayList<>(key.values()));
             try (ResultSet row = statement.executeQuery()) {
@@ -238,9 +300,13 @@ public final class JdbcRow {
                     throw new IllegalStateException("column " + token + " of " + this
                             + " is null, which compares with nothing: make it NOT NULL DEFAULT 0");
                 }
-                if (largest > term.token()) {
-                    throw StaleTokenException.of(toString(), term, largest);
+                long last = largest == term.token() ? seen : Fence.WRITER_NOT_KEPT;
+                if (writer != null) {
+                    last = Math.max(row.getLong(2), Fence.WRITER_UNKNOWN);
+                } else if (largest > term.token()) {
+                    SeenWriters.refused(place, term, largest);
                 }
+                new Fence(term.election(), largest, last).admit(toString(), term);
             }
         }
         throw new SQLTransactionRollbackException(

@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JdbcRowTest {
     private static final JdbcRow JOB =
             JdbcRow.of("job").token("fence").version("version").key("id", 7);
+
+    /** The process remembers its terms, so each setting needs one of its own. */
+    private static final AtomicLong TERMS = new AtomicLong(1);
 
     private final Setting setting;
     private final DataSource dataSource;
@@ -168,5 +172,55 @@ class JdbcRowTest {
 
     private static void refused(ThrowingCallable call, String why) {
         assertThatThrownBy(call).isInstanceOf(IllegalArgumentException.class).hasMessageContaining(why);
+    }
+
+    private void write(JdbcRow row, Term term) throws SQLException {
+        try (Connection connection = dataSource.getConnection()) {
+            assertThat(row.update(term, connection, Map.of("state", 1))).isTrue();
+        }
+    }
+
+    private void assertRefused(JdbcRow row, Term term) {
+        assertThatThrownBy(() -> write(row, term)).isInstanceOf(StaleTokenException.class);
+    }
+
+    @Test
+    void aWriterColumnRefusesOtherTermsAndStoresAndAdmitsAMove() throws SQLException {
+        write(JOB, FixedTerm.ofCounter(1, 4, 1));
+        Database.execute(dataSource, "ALTER TABLE job ADD COLUMN writer BIGINT DEFAULT 0 NOT NULL");
+        JdbcRow row = JOB.writer("writer");
+        assertRefused(row, FixedTerm.ofCounter(2, 4, 2));
+
+        write(row, FixedTerm.ofCounter(1, 5, 3));
+        assertRefused(row, FixedTerm.ofCounter(1, 5, 4));
+        assertRefused(row, FixedTerm.ofCounter(2, 5, 3));
+        assertRefused(row, FixedTerm.ofCounter(2, 6, 5));
+        write(row, FixedTerm.ofCounter(1, 5, 3));
+        write(row, FixedTerm.ofCounter(1, 6, 6));
+
+        write(row, FixedTerm.moved(2, 1_000));
+        assertRefused(row, FixedTerm.ofCounter(1, 1_001, 7));
+        assertThat(column("version")).isEqualTo(5);
+    }
+
+    @Test
+    void withoutAWriterColumnAStoreThatCountsUpToTheRowsTokenIsRefused() throws SQLException {
+        Database.execute(dataSource, "UPDATE job SET fence = 71");
+
+        assertRefused(JOB, FixedTerm.ofCounter(2, 70, 1));
+        assertRefused(JOB, FixedTerm.ofCounter(2, 71, TERMS.incrementAndGet()));
+
+        assertThat(column("version")).isZero();
+    }
+
+    @Test
+    void withoutAWriterColumnATermGoesOnAfterItsPredecessorInThisProcessWasRefused() throws SQLException {
+        Term term = FixedTerm.ofCounter(1, 81, 2);
+        write(JOB, term);
+
+        assertRefused(JOB, FixedTerm.ofCounter(1, 80, 1));
+
+        write(JOB, term);
+        assertRefused(JOB, FixedTerm.ofCounter(2, 81, 3));
     }
 }
