@@ -47,9 +47,9 @@ public final class FencedTransaction {
     /**
      * As {@link Guard#once}, within this transaction.
      *
-     * @param operation gets the connection itself, and must not end its transaction
+     * @param operation gets the connection itself, and must not end its transaction; it may run other operations
      * @throws SQLException if the database fails
-     * @throws IllegalStateException after {@link #confirm}
+     * @throws IllegalStateException after {@link #confirm}, and within the operation with the same id
      */
     public String once(String operationId, GuardedWork<Connection, String> operation) throws SQLException {
         Guard.requireName("operation id", operationId);

@@ -85,11 +85,12 @@ public final class JdbcGuardBuilder {
     }
 
     /**
-     * How long the results of operations are kept. Later operations delete those past either bound; a repetition after
-     * that runs again.
+     * How long the results of this guard's operations are kept. Later operations delete those past either bound; a
+     * repetition after that runs again. Guards of the resource with a shorter retention leave them alone. Bounds that
+     * are no round numbers are rounded up.
      *
      * @param age a second to ten years, by the database's clock; by default 7 days
-     * @param count for each resource, up to 100,000,000; by default 100,000
+     * @param count of later operations of the resource, by any guard; up to 100,000,000, by default 100,000
      */
     public JdbcGuardBuilder retention(Duration age, int count) {
         this.retentionAge = age;

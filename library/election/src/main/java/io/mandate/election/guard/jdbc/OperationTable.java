@@ -9,6 +9,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,28 +31,70 @@ final class OperationTable {
     /** H2 in Oracle's mode makes NULL of an empty result, which the column refuses. No result has this character. */
     private static final String EMPTY_ON_H2 = "\0";
 
+    /** Scatters consecutive numbers: 2^64 divided by the golden ratio (Knuth, TAOCP 6.4). */
+    private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
+
+    /**
+     * Counts what this process records, by the hash of the resource. It shows without a request that an operation has
+     * run none within it, by whichever guard.
+     */
+    private static final AtomicLongArray RECORDED = new AtomicLongArray(1_024);
+
+    private record Running(Thread thread, String operationId) {}
+
     private final GuardSchema schema;
     private final String resource;
-    private final Duration retentionAge;
-    private final int retentionCount;
+    private final Duration timeout;
+    private final Retention retention;
+    private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
     OperationTable(JdbcGuardOptions options, GuardSchema schema) {
         this.schema = schema;
         this.resource = options.resource();
-        this.retentionAge = options.retentionAge();
-        this.retentionCount = options.retentionCount();
+        this.timeout = options.lockTimeout();
+        this.retention = Retention.declare(resource, options.retentionAge(), options.retentionCount());
     }
 
-    /** The result of an operation, which is run and recorded unless it was before. */
+    /**
+     * The result of an operation, which is run and recorded unless it was before.
+     *
+     * @throws IllegalStateException if the operation runs within itself
+     */
     String unlessDone(Connection connection, Term term, String operationId, GuardedWork<Connection, String> operation)
             throws Exception {
         Found found = find(connection, operationId);
         if (found.result() != null) {
             return found.result();
         }
-        String result = Guard.requireResult(operationId, operation.run(connection));
+        int counter = Math.floorMod(resource.hashCode(), RECORDED.length());
+        long recordedBefore = RECORDED.get(counter);
+        String result = Guard.requireResult(operationId, run(connection, operationId, operation));
+        if (RECORDED.getAndIncrement(counter) != recordedBefore) {
+            found = find(connection, operationId);
+            if (found.result() != null) {
+                throw withinItself(operationId);
+            }
+        }
         record(connection, operationId, result, term.token(), found);
         return result;
+    }
+
+    private String run(Connection connection, String operationId, GuardedWork<Connection, String> operation)
+            throws Exception {
+        Running own = new Running(Thread.currentThread(), operationId);
+        if (!running.add(own)) {
+            throw withinItself(operationId);
+        }
+        try {
+            return operation.run(connection);
+        } finally {
+            running.remove(own);
+        }
+    }
+
+    private IllegalStateException withinItself(String operationId) {
+        return new IllegalStateException("operation '" + operationId + "' of " + resource
+                + " began within itself, and so would run twice: give the inner operation an id of its own");
     }
 
     /**
@@ -58,6 +103,7 @@ final class OperationTable {
      * @param result of the operation, if it was done before
      * @param nowMillis by the database's clock, because those of two leaders' machines may differ
      * @param first number of the oldest row; 0 if there is none
+     * @param firstMillis its {@code recorded_millis}, with its {@link Retention}
      * @param last number of the latest row; 0 if there is none
      */
     private record Found(@Nullable String result, long nowMillis, long first, long firstMillis, long last) {}
@@ -124,30 +170,56 @@ final class OperationTable {
             statement.setString(2, operationId);
             statement.setLong(3, before.last() + 1);
             statement.setLong(4, token);
-            statement.setLong(5, before.nowMillis());
+            statement.setLong(5, retention.base() + before.nowMillis());
             statement.setString(6, result);
             statement.executeUpdate();
         }
         purge(connection, table, before);
     }
 
+    /** Deletes operations with the retention of the oldest one, or else with this guard's. */
     private void purge(Connection connection, String table, Found before) throws SQLException {
         if (before.first() == 0) {
             return;
         }
-        long tooMany = before.last() + 1 - retentionCount;
-        long tooOldMillis = before.nowMillis() - retentionAge.toMillis();
-        if (before.first() > tooMany && before.firstMillis() >= tooOldMillis) {
-            return;
+        Retention ofFirst = retention.forRow(resource, before.firstMillis());
+        if (isFirstPast(ofFirst, before)) {
+            long base = before.firstMillis() - before.firstMillis() % Retention.TIMES;
+            delete(connection, table, before, before.first(), base, ofFirst);
+        } else if (isFirstPast(retention, before)) {
+            delete(connection, table, before, somewhere(connection, table, before), retention.base(), retention);
         }
-        String sql = "DELETE FROM " + table + FenceTable.whereResource(connection)
-                + " AND operation_number < ? AND (operation_number <= ? OR recorded_millis < ?)";
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, resource);
-            statement.setLong(2, before.first() + PURGE_MAX);
-            statement.setLong(3, tooMany);
-            statement.setLong(4, tooOldMillis);
-            statement.executeUpdate();
+    }
+
+    private static boolean isFirstPast(Retention kept, Found before) {
+        return before.first() <= before.last() + 1 - kept.count()
+                || before.firstMillis() % Retention.TIMES < before.nowMillis() - kept.ageMillis();
+    }
+
+    /**
+     * Returns the number of some operation. No index finds those of this guard behind others that are kept for longer,
+     * so each purge tries another place. The gap that earlier purges have left leads to the oldest ones.
+     */
+    private long somewhere(Connection connection, String table, Found before) throws SQLException {
+        long numbers = before.last() - before.first() + 1;
+        if (numbers <= PURGE_MAX) {
+            return before.first();
         }
+        long from = before.first() + Math.floorMod(before.last() * SCATTER >>> 1, numbers);
+        return Sql.of("SELECT MIN(operation_number) FROM " + table + FenceTable.whereResource(connection), resource)
+                .plus(" AND operation_number >= ?", from)
+                .rows(connection, timeout, row -> row.getLong(1))
+                .get(0);
+    }
+
+    /** @param base {@link Retention#base} of the operations to be deleted */
+    private void delete(Connection connection, String table, Found before, long from, long base, Retention kept)
+            throws SQLException {
+        Sql.of("DELETE FROM " + table + FenceTable.whereResource(connection), resource)
+                .plus(" AND operation_number BETWEEN ? AND ?", from, from + PURGE_MAX - 1)
+                .plus(" AND recorded_millis BETWEEN ? AND ?", base, base + Retention.TIMES - 1)
+                .plus(" AND (operation_number <= ?", before.last() + 1 - kept.count())
+                .plus(" OR recorded_millis < ?)", base + before.nowMillis() - kept.ageMillis())
+                .write(connection, timeout);
     }
 }

@@ -164,6 +164,99 @@ class OperationTest {
         assertThat(guard.once(TERM, "operation-3", this::effect)).isEqualTo("result of run 3");
     }
 
+    private void letDaysPass(int days) throws SQLException {
+        Database.execute(
+                dataSource, "UPDATE mandate_operation SET recorded_millis = recorded_millis - " + days * 86_400_000L);
+    }
+
+    /** A resource of its own, because this process remembers the longest retention of each. */
+    private JdbcGuard keeping(String resource, int days, int count) {
+        return guard(dataSource)
+                .resource(resource)
+                .retention(Duration.ofDays(days), count)
+                .build();
+    }
+
+    @Test
+    void anOperationIsKeptAsLongAsItsOwnGuardSays() throws SQLException {
+        JdbcGuard monthly = keeping("by age", 400, 5);
+        JdbcGuard frequent = keeping("by age", 7, 5);
+        monthly.once(TERM, "november", this::effect);
+        for (int operation = 1; operation <= 8; operation++) {
+            frequent.once(TERM, "reminder " + operation, this::effect);
+        }
+        assertThat(rows("mandate_operation")).isEqualTo(1 + 5);
+
+        letDaysPass(8);
+        frequent.once(TERM, "reminder 9", this::effect);
+        assertThat(rows("mandate_operation")).isEqualTo(2);
+        assertThat(monthly.once(TERM, "november", this::effect)).isEqualTo("result of run 1");
+
+        letDaysPass(393);
+        frequent.once(TERM, "reminder 10", this::effect);
+        assertThat(monthly.once(TERM, "november", this::effect)).isEqualTo("result of run 12");
+    }
+
+    @Test
+    void aSmallerCountLeavesOtherGuardsTheirOperationsAndIsKeptBehindThem() throws SQLException {
+        JdbcGuard many = keeping("by count", 7, 1_000);
+        JdbcGuard few = keeping("by count", 7, 2);
+        try (Transaction transaction = Transaction.begin(dataSource, setting.isolation())) {
+            for (int operation = 1; operation <= 220; operation++) {
+                JdbcGuard guard = operation <= 120 ? many : few;
+                guard.once(TERM, transaction.connection(), "operation " + operation, connection -> "");
+            }
+            transaction.commit();
+        }
+
+        assertThat(rows("mandate_operation WHERE operation_number <= 120")).isEqualTo(120);
+        assertThat(rows("mandate_operation WHERE operation_number > 120")).isBetween(2L, 10L);
+    }
+
+    @Test
+    void anOperationOfAnEarlierReleaseGetsTheLongestRetentionOfTheResource() throws SQLException {
+        Database.execute(
+                dataSource,
+                "INSERT INTO mandate_operation VALUES ('upgraded', 'november', 1, 1, " + System.currentTimeMillis()
+                        + ", 'earlier')");
+        JdbcGuard monthly = keeping("upgraded", 400, 100);
+        JdbcGuard frequent = keeping("upgraded", 7, 1);
+        letDaysPass(8);
+
+        frequent.once(TERM, "reminder 1", this::effect);
+        assertThat(monthly.once(TERM, "november", this::effect)).isEqualTo("earlier");
+
+        letDaysPass(393);
+        frequent.once(TERM, "reminder 2", this::effect);
+        assertThat(monthly.once(TERM, "november", this::effect)).isEqualTo("result of run 3");
+    }
+
+    @Test
+    void anOperationWithinAnotherIsRecordedToo() throws SQLException {
+        JdbcGuard guard = guard(dataSource).build();
+        JdbcGuard other = guard(dataSource).build();
+
+        guard.once(TERM, "batch", lent -> {
+            guard.once(TERM, lent, "item 1", same -> other.once(TERM, same, "part", this::effect));
+            return other.once(TERM, lent, "item 2", this::effect);
+        });
+
+        assertThat(rows("mandate_operation")).isEqualTo(4);
+        assertThat(guard.once(TERM, "item 1", this::effect)).isEqualTo("result of run 1");
+        assertThat(guard.once(TERM, "batch", this::effect)).isEqualTo("result of run 2");
+    }
+
+    @Test
+    void anOperationWithinItselfIsRefused() throws SQLException {
+        JdbcGuard guard = guard(dataSource).build();
+        for (JdbcGuard inner : List.of(guard, guard(dataSource).build())) {
+            assertThatThrownBy(() -> guard.once(TERM, "a", lent -> inner.once(TERM, lent, "a", this::effect)))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContaining("operation 'a' of invoices began within itself");
+        }
+        assertThat(rows("effect")).isZero();
+    }
+
     @Test
     void aBacklogIsDeletedInSmallBatches() throws SQLException {
         StringBuilder backlog = new StringBuilder("INSERT INTO mandate_operation VALUES ");

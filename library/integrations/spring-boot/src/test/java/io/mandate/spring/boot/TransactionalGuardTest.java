@@ -100,6 +100,21 @@ class TransactionalGuardTest {
     }
 
     @Test
+    void anOperationWithinAnotherIsRecordedToo() {
+        TransactionalGuard same = context.getBean(TransactionalGuards.class).of("invoices");
+        database.inTransaction(() -> guard.runOnce(lock.term(), "batch", () -> {
+            guard.once(lock.term(), "item 1", () -> insert("first"));
+            same.once(lock.term(), "item 2", () -> insert("second"));
+        }));
+
+        for (String id : List.of("batch", "item 1", "item 2")) {
+            database.inTransaction(() -> guard.once(lock.term(), id, () -> insert("again")));
+        }
+
+        assertThat(invoices()).containsExactly("first", "second");
+    }
+
+    @Test
     void aStaleLeaderThatCatchesTheRefusalWritesNothing() {
         database.inTransaction(() -> guard.fence(lock.term()));
         jdbc.update("UPDATE mandate_fence SET token = token + 1");
