@@ -54,8 +54,7 @@ class WorkloadMoveTest {
             WorkloadState state = orders.answer(orders.control.state());
             assertThat(member.owned()).hasSize(PARTITIONS).allSatisfy((partition, token) -> {
                 assertThat(token).isGreaterThan(orders.store.revision());
-                assertThat(router.owner(partition).orElseThrow().token())
-                        .isEqualTo(token);
+                assertThat(router.owner(partition).orElseThrow().token()).isEqualTo(token);
                 assertThat(state.partitions().get(partition).token()).isEqualTo(token);
             });
         }

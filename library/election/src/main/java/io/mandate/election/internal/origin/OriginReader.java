@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 public final class OriginReader {
     private static final Logger LOG = LoggerFactory.getLogger(OriginReader.class);
 
-    /** Each try follows another request that has succeeded, so an outage does not use them up. */
+    /** A try for a term follows a look that has succeeded, so an outage does not use them up. */
     private static final int TRIES_MAX = 5;
 
     /** How old the origins of a lock's term may be. A lock can be taken thousands of times in a second. */
     private static final long RECENT_NANOS = 1_000_000_000;
 
-    /** How often a store is asked that has refused. */
+    /** How often a store is asked that has never answered. */
     private static final long REFUSED_NANOS = 60_000_000_000L;
 
     private final LeaseStore store;
@@ -40,7 +40,9 @@ public final class OriginReader {
 
     private int failures;
     private int failedCreations;
+    private boolean everRead;
     private boolean reading;
+    private boolean nextIsForTerm;
     /** For those that came while a request was under way, and need a later one. */
     private @Nullable CompletableFuture<Optional<Origins>> next;
 
@@ -58,24 +60,24 @@ public final class OriginReader {
      * @return empty if the caller should try again
      */
     public CompletionStage<Optional<Origins>> forTerm(boolean ofLock, long creation, long random) {
-        return notOlderThan(ofLock ? RECENT_NANOS : 0)
+        return notOlderThan(ofLock ? RECENT_NANOS : 0, true)
                 .thenCompose(read -> read.map(found -> withCounter(found, creation, random))
                         .orElseGet(() -> CompletableFuture.completedFuture(read)));
     }
 
     /** Returns the origins for a caller that only reports a token: after a failure, those that were read before. */
     public CompletionStage<Origins> forReader() {
-        return notOlderThan(0).thenApply(read -> read.orElseGet(this::known));
+        return notOlderThan(0, false).thenApply(read -> read.orElseGet(this::known));
     }
 
     private synchronized Origins known() {
         return known;
     }
 
-    private CompletionStage<Optional<Origins>> notOlderThan(long nanos) {
+    private CompletionStage<Optional<Origins>> notOlderThan(long nanos, boolean forTerm) {
         CompletableFuture<Optional<Origins>> result;
         synchronized (this) {
-            long ageMax = failures >= TRIES_MAX ? REFUSED_NANOS : nanos;
+            long ageMax = failures >= TRIES_MAX && !everRead ? REFUSED_NANOS : nanos;
             if (askedNanos != null && monotonicNanos.getAsLong() - askedNanos < ageMax) {
                 return CompletableFuture.completedFuture(Optional.of(known));
             }
@@ -83,6 +85,7 @@ public final class OriginReader {
                 next = new CompletableFuture<>();
             }
             result = next;
+            nextIsForTerm |= forTerm;
         }
         readIfAwaited();
         return result.copy();
@@ -90,29 +93,35 @@ public final class OriginReader {
 
     private void readIfAwaited() {
         CompletableFuture<Optional<Origins>> awaited;
+        boolean forTerm;
         synchronized (this) {
             awaited = next;
             if (reading || awaited == null) {
                 return;
             }
             reading = true;
+            forTerm = nextIsForTerm;
             next = null;
+            nextIsForTerm = false;
         }
         long sentNanos = monotonicNanos.getAsLong();
         Origins.read(store).whenComplete((found, failure) -> {
-            awaited.complete(settle(sentNanos, found, failure));
+            awaited.complete(settle(sentNanos, forTerm, found, failure));
             readIfAwaited();
         });
     }
 
-    private synchronized Optional<Origins> settle(long sentNanos, Origins found, @Nullable Throwable failure) {
+    private synchronized Optional<Origins> settle(
+            long sentNanos, boolean forTerm, Origins found, @Nullable Throwable failure) {
         reading = false;
         if (failure == null) {
             failures = 0;
+            everRead = true;
             known = found;
-        } else if (failures < TRIES_MAX && ++failures < TRIES_MAX) {
-            return Optional.empty();
-        } else {
+        } else if (failures < TRIES_MAX) {
+            if (!forTerm || ++failures < TRIES_MAX) {
+                return Optional.empty();
+            }
             warn(failure);
         }
         askedNanos = sentNanos;
