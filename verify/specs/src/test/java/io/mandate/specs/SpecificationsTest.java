@@ -30,6 +30,8 @@ class SpecificationsTest {
     @CsvSource({
         "Fencing, Fencing",
         "Fencing, FencingWithoutClocks",
+        "FencingWithCounters, FencingWithCounters",
+        "FencingWithCounters, FencingBesideOldRelease",
         "StandbyLease, StandbyLease",
         "BoundLease, BoundLease",
         "ClosedConnection, ClosedConnection",
@@ -50,6 +52,9 @@ class SpecificationsTest {
         "Fencing, DeadlineFromTheAnswer, Invariant OneValidTerm",
         "Fencing, NoGuard, Invariant NoStaleWrite",
         "Fencing, TokenOfDeletedKeyRepeats, Invariant NoStaleWrite",
+        "FencingWithCounters, TokensOnly, Invariant NeverAgain",
+        "FencingWithCounters, CountersOnly, Invariant NeverAgain",
+        "FencingWithCounters, AnyCounterCountsUp, Invariant NoTurns",
         "StandbyLease, UnansweredWriteIgnored, Invariant NotEndedBeforeTheDeadline",
         "StandbyLease, ObserverCountsOneTtl, Invariant NotEndedBeforeTheDeadline",
         "StandbyLease, EndedWithoutComparison, Invariant NotEndedBeforeTheDeadline",
