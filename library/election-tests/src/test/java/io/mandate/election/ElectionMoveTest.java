@@ -157,6 +157,37 @@ class ElectionMoveTest {
         assertThat(ledger.writers()).containsExactly("old", "new");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOldInstanceLeavesTheJobToTheNewSpreadingWhileThatChangesItsLeader(boolean afterwards) {
+        fleet.soon(fleet.on(first, "mover").move("spread").spread(afterwards).runAsync());
+        Election leaving = deploy(fleet.on(first, "new"), afterwards);
+        fleet.runUntil(5);
+        deploy(fleet.on(first, "old"), !afterwards);
+        fleet.runUntil(10);
+
+        fleet.soon(leaving.closeAsync());
+        fleet.runUntil(20);
+        deploy(fleet.on(first, "next"), afterwards);
+
+        assertEachSlotOnceUntil(40);
+        assertThat(ledger.writers()).containsExactly("new", "next");
+    }
+
+    @Test
+    void aJobWithoutGuardsChangesItsSpreadingWithoutAnotherMove() {
+        fleet.soon(fleet.on(first, "mover").move("earlier").runAsync());
+        Election old = fleet.join("old");
+        fleet.start(old, "bill", SECONDLY);
+        fleet.runUntil(5);
+
+        fleet.join("new").schedule(SECONDLY).name("bill").spread(true).start(fleet.work("bill"));
+        fleet.soon(old.closeAsync());
+        fleet.runUntil(61);
+
+        assertThat(fleet.slotsOf("bill")).startsWith(seconds(1, 60).toArray(Long[]::new));
+    }
+
     @Test
     void withoutTheOldStoreItsLeaderIsShutOutByTheFirstWrite() {
         Election old = deploy(first, "old");

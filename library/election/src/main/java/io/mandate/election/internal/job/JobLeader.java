@@ -106,7 +106,7 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         } else if (!holder.election().equals(term.election())) {
             // The job is spread on some candidates, and not on others.
             records.leaderOf(holder.election(), leader -> {
-                if (leader == holder.token()) {
+                if (leader == holder.token() || awaitsSuccessorOf(holder)) {
                     enter(Stage.WAITING, "the leader of election " + holder.election() + " to give up the job");
                     timer = scheduler.schedule(OTHER_HOLDER_NANOS, this::read);
                 } else {
@@ -118,6 +118,22 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         } else {
             adopt();
         }
+    }
+
+    /**
+     * After a move, the elections that are to run the jobs have the larger tokens, and a resource that they have
+     * written refuses the others. So a job stays with them through a change of their leader. It is taken before a slot
+     * is too late, because a deployment without guards may have changed the spreading without a move.
+     */
+    private boolean awaitsSuccessorOf(JobRecord.Holder holder) {
+        boolean moved = term.token() != term.origin().creation();
+        Instant clock = scheduler.now().wallTime();
+        Duration patience = job.settings().policy().lateTolerance().dividedBy(2);
+        return moved
+                && holder.token() > term.token()
+                && rules.dueAt(records.current(clock), clock)
+                        .filter(since -> since.plus(patience).isBefore(clock))
+                        .isEmpty();
     }
 
     /** Another term helps only if this one has begun without knowing the store's moves. */
