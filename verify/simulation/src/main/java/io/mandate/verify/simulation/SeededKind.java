@@ -1,5 +1,6 @@
 package io.mandate.verify.simulation;
 
+import io.mandate.verify.simulation.change.ChangeSimulation;
 import io.mandate.verify.simulation.election.ElectionSimulation;
 import io.mandate.verify.simulation.election.PlantedElectionFault;
 import io.mandate.verify.simulation.lease.EarlyTakeOvers;
@@ -30,6 +31,7 @@ enum SeededKind {
     EMULATED,
     LOCKS,
     SCHEDULES,
+    CHANGES,
     PARTITIONS,
     LOAD,
     EARLY_ELECTION,
@@ -103,6 +105,7 @@ enum SeededKind {
             case PARTITIONS, EARLY_PARTITIONS -> partitions(seed, fault, trace);
             case LOCKS -> of(new LockSimulation(seed, trace).run().outcome());
             case SCHEDULES -> of(new ScheduleSimulation(seed, trace).run().outcome());
+            case CHANGES -> of(new ChangeSimulation(seed, trace).run().outcome());
             case LOAD -> of(new LoadSimulation(seed, trace).run().outcome());
             case RAFT -> raft(seed, trace);
             case STORE -> store(seed, trace);

@@ -1,5 +1,6 @@
 package io.mandate.verify.simulation;
 
+import io.mandate.verify.simulation.change.ChangeSimulation;
 import io.mandate.verify.simulation.election.ElectionSimulation;
 import io.mandate.verify.simulation.load.LoadSimulation;
 import io.mandate.verify.simulation.lock.LockSimulation;
@@ -7,6 +8,9 @@ import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import net.bytebuddy.asm.Advice;
 
 /** Mistakes in the byte code of the election library, each with the simulation and the invariant that detect it. */
@@ -52,7 +56,21 @@ public enum PlantedLibraryMistake {
             "internal.loop.EarlyTakeOver",
             "renewNow",
             Mistakes.Nothing.class,
-            "E3");
+            "E3"),
+    /** A fence compares only tokens, as in 771cf597. */
+    TERMS_HAVE_NO_WRITER(ChangeSimulation.class, "internal.TermOrigin", "writer", Zero.class, "E12"),
+    /** A fence tells equal tokens apart, and accepts every larger one. */
+    ANY_COUNTER_COUNTS_UP(
+            ChangeSimulation.class, "internal.TermOrigin", "isForeignTo", Mistakes.AlwaysFalse.class, "Turns"),
+    /** A refused candidate campaigns again at once, as in 771cf597. */
+    REFUSED_LEADER_SPINS(ChangeSimulation.class, "internal.candidate.Refusals", "pauseNanos", Zero.class, "Back-off"),
+    /** A leader believes a record that went back, as in 771cf597. */
+    LEADER_FORGETS_ITS_RUN(ChangeSimulation.class, "internal.job.OwnRun", "lostFrom", Empty.class, "Own slot"),
+    MOVE_LEAVES_THE_JOBS(ChangeSimulation.class, "internal.move.MoveAttempt", "copy", Done.class, "Slot lost"),
+    MOVE_LEAVES_THE_SOURCE_OPEN(ChangeSimulation.class, "internal.move.MoveAttempt", "close", Done.class, "Slot twice"),
+    /** An instance of an earlier deployment undoes a later move. */
+    MOVE_IS_MADE_AT_EVERY_START(
+            ChangeSimulation.class, "internal.origin.Origins", "wasMade", Mistakes.AlwaysFalse.class, "Turns");
 
     final String violated;
     private final Class<?> simulation;
@@ -79,6 +97,32 @@ public enum PlantedLibraryMistake {
         @SuppressWarnings("UnusedVariable") // it is the result of the method
         static void returned(@Advice.Return(readOnly = false) long millis) {
             millis = 0;
+        }
+    }
+
+    static final class Empty {
+        private Empty() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // it is the result of the method
+        static void returned(@Advice.Return(readOnly = false) Optional<?> found) {
+            found = Optional.empty();
+        }
+    }
+
+    /** The step is left out. */
+    static final class Done {
+        private Done() {}
+
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean skip() {
+            return true;
+        }
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable") // it is the result of the method
+        static void returned(@Advice.Return(readOnly = false) CompletionStage<Void> step) {
+            step = CompletableFuture.allOf();
         }
     }
 

@@ -24,7 +24,7 @@ public final class Report {
     private static final List<String> EARLY = List.of("mandate-early", "postgresql-early");
     private static final List<String> UNGUARDED = List.of("unguarded", "curator", "shedlock", "fabric8");
     private static final List<String> SIMULATIONS =
-            List.of("election", "emulated", "locks", "schedules", "partitions", "load", "raft", "store");
+            List.of("election", "emulated", "locks", "schedules", "changes", "partitions", "load", "raft", "store");
 
     private final Path results;
     private final Map<String, List<Result>> all = new LinkedHashMap<>();

@@ -1,0 +1,64 @@
+package io.mandate.verify.simulation.change;
+
+import io.mandate.election.ElectionBuilder;
+import io.mandate.election.ElectionMove;
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.testkit.ForwardingStore;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * All that the simulation uses of counters and moves. The other classes also compile against 771cf597, which has
+ * neither.
+ */
+final class Counters {
+    private Counters() {}
+
+    /** Makes the move of a deployment, whose store and election the builder has. */
+    static CompletableFuture<Boolean> move(
+            ElectionBuilder target, Deployment to, Function<RestorableStore, LeaseStore> connect) {
+        Deployment.Move step = to.move().orElseThrow();
+        ElectionMove move = target.move(step.name()).spread(to.spread()).aboveToken(step.aboveToken());
+        step.from().ifPresent(from -> move.from(connect.apply(from.store())).formerName(from.election()));
+        return move.runAsync();
+    }
+
+    /** Whether the counters of two terms have the same id. Two stores draw the same one once in 16,000 times. */
+    static boolean haveOneId(Term one, Term other) {
+        int id = TermOrigin.counterOf(Fence.of(one).writer());
+        return id != 0 && id == TermOrigin.counterOf(Fence.of(other).writer());
+    }
+
+    /** Decides as a guard of 771cf597 does, and returns the fence as today's guards read it afterwards. */
+    static Fence admitByToken(Fence fence, String resource, Term term) {
+        Fence admitted = new Fence(fence.election(), fence.token()).admit(resource, term);
+        return new Fence(admitted.election(), admitted.token(), Fence.WRITER_UNKNOWN);
+    }
+
+    /** Hides the counters and moves of a store, so that its candidates take their tokens as those of 771cf597 do. */
+    static LeaseStore hiddenIn(LeaseStore store) {
+        return new ForwardingStore(store) {
+            @Override
+            public CompletionStage<List<Entry>> list(String prefix, int limit) {
+                return prefix.equals(Origins.PREFIX)
+                        ? CompletableFuture.completedFuture(List.of())
+                        : inner.list(prefix, limit);
+            }
+
+            @Override
+            public CompletionStage<CasResult> compareAndSet(String key, long version, String value, long leaseId) {
+                return key.startsWith(Origins.PREFIX)
+                        ? CompletableFuture.completedFuture(new CasResult.Refused(null))
+                        : inner.compareAndSet(key, version, value, leaseId);
+            }
+        };
+    }
+}
