@@ -1,12 +1,12 @@
 package io.mandate.demo;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The candidates of one scene. Confined to one thread. */
@@ -29,6 +29,13 @@ final class Candidates implements AutoCloseable {
         }
     }
 
+    /**
+     * What a candidate has reported of a write.
+     *
+     * @param kind the first word of its line, such as "refused"
+     */
+    record Result(String kind, String text) {}
+
     static final List<String> NAMES = List.of("ada", "bob", "cyd");
 
     /** Entries for the earlier leader to overwrite. */
@@ -49,8 +56,7 @@ final class Candidates implements AutoCloseable {
             Waiting waiting,
             DemoNodes nodes,
             String election,
-            Path ledger,
-            boolean guarded,
+            List<String> ledgerOptions,
             Duration ttl,
             Duration grace)
             throws InterruptedException {
@@ -69,12 +75,8 @@ final class Candidates implements AutoCloseable {
                     "--ttl",
                     ttl.toMillis() + "ms",
                     "--early-take-over",
-                    grace.toMillis() + "ms",
-                    "--ledger",
-                    ledger.toString()));
-            if (guarded) {
-                arguments.add("--guarded");
-            }
+                    grace.toMillis() + "ms"));
+            arguments.addAll(ledgerOptions);
             candidates.add(nodes.startCandidate(name, arguments, election + "-" + name + ".log"));
         }
         try {
@@ -91,6 +93,21 @@ final class Candidates implements AutoCloseable {
         List<String> entries = new ArrayList<>();
         candidates.forEach(candidate -> entries.addAll(candidate.output("wrote")));
         return entries;
+    }
+
+    /** Checks that the ledger has no gap, and all entries that were acknowledged. */
+    void check(Ledger ledger, String kind) throws Exception {
+        // In this order: an acknowledged entry is in the ledger before it is reported.
+        List<String> acknowledged = acknowledged();
+        List<String> lines = ledger.lines();
+        boolean numbered =
+                IntStream.range(0, lines.size()).allMatch(i -> lines.get(i).startsWith((i + 1) + " "));
+        timeline.check(
+                numbered && lines.containsAll(acknowledged),
+                "the %s is correct: %d entries without a gap, with all %d acknowledged ones",
+                kind,
+                lines.size(),
+                acknowledged.size());
     }
 
     /** The first leader, when it has written a few entries. */
@@ -145,25 +162,32 @@ final class Candidates implements AutoCloseable {
     }
 
     /**
-     * Stops the leader with SIGSTOP between reading and writing; returns when another candidate leads and has written.
+     * Stops the leader with SIGSTOP in a write, and returns its entry when another candidate leads and has written.
+     *
+     * @param state what the leader has done so far, with %s for the entry
      */
-    void stopInTheMiddleOfAWrite(Leader leader) throws Exception {
+    String stopInTheMiddleOfAWrite(Leader leader, String state) throws Exception {
         int before = leader.process.linesSoFar();
         leader.process.send("hold");
-        String holds = await(leader, before, "begin a write", line -> line.startsWith("holds "));
+        String entry = await(leader, before, "begin a write", line -> line.startsWith("holds "))
+                .substring("holds ".length());
         mark();
         leader.process.signal("STOP");
         long stoppedNanos = System.nanoTime();
-        timeline.note(
-                "kill -STOP %s, which has read the file and is about to write entry %s",
-                leader.name(), holds.substring("holds ".length()));
+        timeline.note("kill -STOP %s, which %s", leader.name(), state.replace("%s", entry));
         Leader next = nextLeader(leader);
+        long leadsNanos = System.nanoTime();
         timeline.note(
-                "%s leads %.0f ms later (a TTL is %d ms), and writes",
-                next.name(), (System.nanoTime() - stoppedNanos) / 1e6, ttl.toMillis());
+                "%s leads %.0f ms later (a TTL is %d ms)",
+                next.name(), (leadsNanos - stoppedNanos) / 1e6, ttl.toMillis());
+        waiting.until("an entry of a leader after " + leader.name(), () -> entriesOfOthers(leader) > 0);
+        timeline.note(
+                "the first write is committed %.0f ms after that, while %s is still stopped",
+                (System.nanoTime() - leadsNanos) / 1e6, leader.name());
         waiting.until(
                 ENTRIES_OF_THE_NEXT + " entries of the leaders after " + leader.name(),
                 () -> entriesOfOthers(leader) >= ENTRIES_OF_THE_NEXT);
+        return entry;
     }
 
     /** Kills the leader with SIGKILL; returns when another candidate leads and has written. */
@@ -192,17 +216,19 @@ final class Candidates implements AutoCloseable {
                 .sum();
     }
 
-    /** Wakes a stopped leader with SIGCONT, and returns the line that reports the result of its write. */
-    String wake(Leader leader) throws Exception {
+    /** Wakes a stopped leader with SIGCONT, and returns the result of its write. */
+    Result wake(Leader leader) throws Exception {
         CandidateProcess stopped = leader.process;
         int before = stopped.linesSoFar();
         // The line is there when the process wakes.
         stopped.send("go on");
         stopped.signal("CONT");
         timeline.noteContinued(stopped.name());
-        return waiting.forValue(
-                stopped.name() + " to write",
-                () -> stopped.find(before, line -> line.matches("(refused|wrote|missed|stops) .*")));
+        String[] words = waiting.forValue(
+                        stopped.name() + " to write",
+                        () -> stopped.find(before, line -> line.matches("(refused|failed|wrote|missed|stops) .*")))
+                .split(" ", 2);
+        return new Result(words[0], words[1]);
     }
 
     @Override

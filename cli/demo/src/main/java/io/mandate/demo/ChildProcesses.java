@@ -17,11 +17,20 @@ public final class ChildProcesses {
 
     private ChildProcesses() {}
 
-    /** Campaigns, and writes the ledger at {@code path} while it leads. */
+    /** The ledger in a file. */
+    public static Ledger file(Path path, boolean guarded) {
+        return guarded ? new FileLedger(FileGuard.at(path)) : new PlainFileLedger(path);
+    }
+
+    /** The guarded ledger in a schema of the database that is the store. */
+    public static Ledger table(String store, String schema) {
+        return new TableLedger(store, schema);
+    }
+
+    /** Campaigns, and writes the ledger while it leads. */
     public static void candidate(
-            String store, String election, String candidate, Duration ttl, Duration grace, Path path, boolean guarded)
+            String store, String election, String candidate, Duration ttl, Duration grace, Ledger ledger)
             throws Exception {
-        Ledger ledger = guarded ? new FileLedger(FileGuard.at(path)) : new PlainFileLedger(path);
         try (LeaseStore connected = DemoStore.connect(store)) {
             new LedgerKeeper(ledger)
                     .run(Election.on(connected).name(election).ttl(ttl).earlyTakeOver(grace), candidate);

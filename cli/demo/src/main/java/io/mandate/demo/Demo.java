@@ -42,8 +42,12 @@ public record Demo(
                 Attempt.until(ttlMin, attempt -> PartitionedDemo.show(timeline, waiting, nodes, attempt), retry);
             } else {
                 LedgerDemo demo = new LedgerDemo(timeline, waiting, nodes);
-                if (store == null || store.startsWith("jdbc:postgresql:")) {
+                boolean onPostgres = store != null && store.startsWith("jdbc:postgresql:");
+                if (store == null || onPostgres) {
                     Attempt.until(ttlMin, demo::killed, retry);
+                }
+                if (onPostgres) {
+                    Attempt.until(ttlMin, new TransactionDemo(timeline, waiting, nodes)::frozen, retry);
                 }
                 Attempt.until(ttlMin, demo::guarded, retry);
                 Attempt.until(ttlMin, demo::unguarded, retry);

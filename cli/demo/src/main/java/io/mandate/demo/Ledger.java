@@ -31,6 +31,12 @@ public interface Ledger {
      */
     boolean append(Term term, Snapshot seen, String line) throws Exception;
 
+    /** Appends a line, and runs a task at the moment at which a pause of the process does most harm. */
+    default boolean append(Term term, Snapshot seen, String line, Runnable worstMoment) throws Exception {
+        worstMoment.run();
+        return append(term, seen, line);
+    }
+
     /** The present lines. */
     default List<String> lines() throws Exception {
         return read().text().lines().toList();

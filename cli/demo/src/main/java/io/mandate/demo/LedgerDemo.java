@@ -28,6 +28,8 @@ final class LedgerDemo {
     private static final Duration LONG_TTL = Duration.ofSeconds(10);
     private static final Duration GRACE = Duration.ofMillis(150);
 
+    private static final String ABOUT_TO_WRITE = "has read the file and is about to write entry %s";
+
     private final Timeline timeline;
     private final Waiting waiting;
     private final DemoNodes nodes;
@@ -43,7 +45,7 @@ final class LedgerDemo {
         Path path = nodes.workplace(attempt.named("early-ledger"));
         String election = nodes.nameInStore(attempt.named("early"));
         Duration ttl = Collections.max(List.of(LONG_TTL, attempt.ttl()));
-        try (Candidates candidates = new Candidates(timeline, waiting, nodes, election, path, true, ttl, GRACE);
+        try (Candidates candidates = candidates(election, path, true, ttl, GRACE);
                 LeaseStore store = nodes.connect()) {
             waiting.until(
                     "all candidates to campaign",
@@ -52,7 +54,7 @@ final class LedgerDemo {
                             .toCompletableFuture()
                             .join());
             candidates.kill(candidates.leader());
-            checkLedger(new FileLedger(FileGuard.at(path)), candidates);
+            candidates.check(new FileLedger(FileGuard.at(path)), "file");
         }
     }
 
@@ -60,17 +62,16 @@ final class LedgerDemo {
         timeline.note("--- with a guard: a versioned file that compares fencing tokens");
         Path path = nodes.workplace(attempt.named("ledger"));
         String election = nodes.nameInStore(attempt.named("guarded"));
-        try (Candidates candidates =
-                        new Candidates(timeline, waiting, nodes, election, path, true, attempt.ttl(), Duration.ZERO);
+        try (Candidates candidates = candidates(election, path, true, attempt.ttl(), Duration.ZERO);
                 LeaseStore store = nodes.connect()) {
             Candidates.Leader leader = candidates.leader();
             if (!nodes.isEmpty()) {
                 storeLosesItsLeader(candidates, leader, attempt.ttl());
             }
-            candidates.stopInTheMiddleOfAWrite(leader);
-            String result = candidates.wake(leader);
-            timeline.check(result.startsWith("refused "), "%s: %s", leader.name(), result);
-            checkLedger(new FileLedger(FileGuard.at(path)), candidates);
+            candidates.stopInTheMiddleOfAWrite(leader, ABOUT_TO_WRITE);
+            Candidates.Result result = candidates.wake(leader);
+            timeline.check(result.kind().equals("refused"), "%s is told: %s", leader.name(), result.text());
+            candidates.check(new FileLedger(FileGuard.at(path)), "file");
             resign(candidates, store, election);
             for (TermRecord term : history(store, election)) {
                 timeline.note(
@@ -87,10 +88,9 @@ final class LedgerDemo {
         timeline.note("--- the same without the guard: a plain file, written by the present leader");
         Path path = nodes.workplace(attempt.named("plain-ledger"));
         String election = nodes.nameInStore(attempt.named("unguarded"));
-        try (Candidates candidates =
-                new Candidates(timeline, waiting, nodes, election, path, false, attempt.ttl(), Duration.ZERO)) {
+        try (Candidates candidates = candidates(election, path, false, attempt.ttl(), Duration.ZERO)) {
             Candidates.Leader leader = candidates.leader();
-            candidates.stopInTheMiddleOfAWrite(leader);
+            candidates.stopInTheMiddleOfAWrite(leader, ABOUT_TO_WRITE);
             candidates.wake(leader);
             List<String> acknowledged = candidates.acknowledged();
             List<String> lines = new PlainFileLedger(path).lines();
@@ -104,6 +104,12 @@ final class LedgerDemo {
                     acknowledged.size(),
                     lost);
         }
+    }
+
+    private Candidates candidates(String election, Path file, boolean guarded, Duration ttl, Duration grace)
+            throws InterruptedException {
+        List<String> ledger = List.of("--ledger", file.toString(), "--guarded=" + guarded);
+        return new Candidates(timeline, waiting, nodes, election, ledger, ttl, grace);
     }
 
     /** An outage of the store that is shorter than the TTL costs no term. */
@@ -147,19 +153,6 @@ final class LedgerDemo {
         } catch (StatusRuntimeException doesNotSay) {
             return false;
         }
-    }
-
-    private void checkLedger(Ledger ledger, Candidates candidates) throws Exception {
-        // In this order: an acknowledged entry is in the file before it is reported.
-        List<String> acknowledged = candidates.acknowledged();
-        List<String> lines = ledger.lines();
-        boolean numbered =
-                IntStream.range(0, lines.size()).allMatch(i -> lines.get(i).startsWith((i + 1) + " "));
-        timeline.check(
-                numbered && lines.containsAll(acknowledged),
-                "the file is correct: %d entries without a gap, with all %d acknowledged ones",
-                lines.size(),
-                acknowledged.size());
     }
 
     /**

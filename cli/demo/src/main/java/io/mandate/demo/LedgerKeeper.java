@@ -4,6 +4,7 @@ import io.mandate.election.CandidateClosedException;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.Term;
+import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.store.LeaseStore;
 import java.io.BufferedReader;
@@ -19,8 +20,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * A candidate that appends lines to a ledger while it leads, and reports each step on standard output. After the line
- * {@code hold} on its standard input, it pauses between reading and writing until the next line: there it can be
- * stopped at the worst moment.
+ * {@code hold} on its standard input, it pauses in its next write until the next line: there it can be stopped at the
+ * worst moment.
  */
 public final class LedgerKeeper {
     private static final long ENTRY_MILLIS = 40;
@@ -54,11 +55,10 @@ public final class LedgerKeeper {
     private void lead(Term term, String candidate) throws Exception {
         report("leads " + term.token());
         try {
-            while (!resignRequestedWithin(term, ENTRY_MILLIS)) {
+            for (long pauseMillis = 0; !resignRequestedWithin(term, pauseMillis); pauseMillis = ENTRY_MILLIS) {
                 Ledger.Snapshot seen = ledger.read();
                 String line = seen.next(candidate);
                 term.requireValid(Duration.ZERO);
-                holdIfOrdered(line);
                 if (append(UncheckedTerm.of(term), seen, line)) {
                     report("wrote " + line);
                 } else {
@@ -68,6 +68,11 @@ public final class LedgerKeeper {
         } catch (StaleTokenException refused) {
             report("refused " + refused.getMessage());
             throw refused;
+        } catch (GuardException failed) {
+            report("failed " + failed.getMessage());
+            // A successor has ended the transaction only if the term is over.
+            term.requireValid(Duration.ZERO);
+            throw failed;
         } finally {
             report("stops " + term.token());
         }
@@ -78,8 +83,6 @@ public final class LedgerKeeper {
             if (orders.ready() && orders.readLine().equals("hold")) {
                 report("holds " + line);
                 orders.readLine();
-                // The work is interrupted by now. The demo shows a program that does not check, or checked just before.
-                Thread.interrupted();
             }
         } catch (IOException closed) {
             throw new UncheckedIOException(closed);
@@ -92,7 +95,7 @@ public final class LedgerKeeper {
     private boolean append(Term term, Ledger.Snapshot seen, String line) throws Exception {
         CompletableFuture<Boolean> appended = CompletableFuture.supplyAsync(() -> {
             try {
-                return ledger.append(term, seen, line);
+                return ledger.append(term, seen, line, () -> holdIfOrdered(line));
             } catch (Exception failed) {
                 throw new CompletionException(failed);
             }

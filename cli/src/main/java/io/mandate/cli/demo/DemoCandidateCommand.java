@@ -4,9 +4,11 @@ import io.mandate.cli.arguments.DurationConverter;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.logging.Logging;
 import io.mandate.demo.ChildProcesses;
+import io.mandate.demo.Ledger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,8 +24,11 @@ public final class DemoCandidateCommand implements Callable<Integer> {
     @Option(names = "--candidate", required = true)
     private String candidate;
 
-    @Option(names = "--ledger", required = true)
+    @Option(names = "--ledger", defaultValue = "ledger")
     private Path path;
+
+    @Option(names = "--schema")
+    private @Nullable String schema;
 
     @Option(names = "--ttl", required = true, converter = DurationConverter.class)
     private Duration ttl;
@@ -37,7 +42,8 @@ public final class DemoCandidateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Logging.silence();
-        ChildProcesses.candidate(store, election, candidate, ttl, grace, path, guarded);
+        Ledger ledger = schema == null ? ChildProcesses.file(path, guarded) : ChildProcesses.table(store, schema);
+        ChildProcesses.candidate(store, election, candidate, ttl, grace, ledger);
         return ExitCode.OK;
     }
 }

@@ -32,7 +32,8 @@ import picocli.CommandLine.Spec;
                     + "lost, and none is written by an earlier owner.",
             "",
             "With --store the candidates use a store that is there already, such as your database, and nothing is done "
-                    + "to it. They leave some records there.",
+                    + "to it. They leave some records there. On PostgreSQL a leader is also stopped inside a guarded "
+                    + "transaction, in a schema that the demo creates and drops.",
             "",
             "A busy machine takes longer, and the demo prints what it is waiting for. If a leader cannot renew its "
                     + "term in time, the scene starts again with a longer TTL. The demo gives up after ten "
