@@ -72,7 +72,7 @@ final class ElectionStoreOptions {
         try {
             StoredElections.requireName(election);
             LeaseStore store = StoreAddress.open(address, timeout.duration);
-            return new OpenStore(store, address);
+            return new OpenStore(timeout.appliedTo(store), address);
         } catch (IllegalArgumentException refused) {
             throw new SettingException("--store: " + refused.getMessage());
         }
@@ -103,6 +103,6 @@ final class ElectionStoreOptions {
                             unreachable)
                     : unreachable;
         }
-        return new OpenStore(connected, access.address());
+        return new OpenStore(timeout.appliedTo(connected), access.address());
     }
 }

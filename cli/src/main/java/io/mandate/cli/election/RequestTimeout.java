@@ -1,8 +1,11 @@
 package io.mandate.cli.election;
 
 import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** How long the store of an election may take to answer. */
 final class RequestTimeout {
@@ -11,6 +14,17 @@ final class RequestTimeout {
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             defaultValue = "2s",
-            description = "Timeout of one request to the store (${DEFAULT-VALUE}).")
+            description = "Timeout of one request to the store (${DEFAULT-VALUE}, or a third of the TTL if longer).")
     Duration duration;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** Returns the store, whose timeout grows with the TTL unless the user has chosen it. */
+    <S extends LeaseStore> S appliedTo(S store) {
+        if (spec.findOption("--timeout").originalStringValues().isEmpty()) {
+            io.mandate.election.store.RequestTimeout.followTtl(store);
+        }
+        return store;
+    }
 }

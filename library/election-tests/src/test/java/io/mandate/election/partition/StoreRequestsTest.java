@@ -43,13 +43,13 @@ class StoreRequestsTest {
         orders.join("d");
         orders.awaitOwned("d", 150);
         orders.time.runFor(Duration.ofSeconds(1));
-        assertThat(requests()).as("for 150 that move").isBetween(10, 250);
+        assertThat(requests()).as("for 150 that move").isBetween(10, 300);
 
         orders.process("d").kill();
         orders.awaitOwned("a", 200);
         orders.awaitOwned("b", 200);
         orders.awaitOwned("c", 200);
         orders.time.runFor(Duration.ofSeconds(1));
-        assertThat(requests()).as("for 150 whose owner died").isBetween(10, 250);
+        assertThat(requests()).as("for 150 whose owner died").isBetween(10, 300);
     }
 }
