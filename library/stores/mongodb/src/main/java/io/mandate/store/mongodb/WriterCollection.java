@@ -5,6 +5,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.ReplaceOptions;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
 import com.mongodb.session.ServerSession;
@@ -43,6 +44,9 @@ final class WriterCollection {
     private final MongoCollection<BsonDocument> writers;
     private final String resource;
 
+    /** Spares a transaction with many operations a request for each. */
+    private volatile BsonDocument lastCaller = new BsonDocument();
+
     WriterCollection(MongoDatabase database, String resource) {
         this.writers = database.getCollection(NAME, BsonDocument.class).withWriteConcern(WriteConcern.W1);
         this.resource = resource;
@@ -77,10 +81,12 @@ final class WriterCollection {
                 .append("election", new BsonString(term.election()))
                 .append("token", new BsonInt64(term.token()))
                 .append("session", named.getIdentifier());
-        writers.updateOne(
-                Filters.eq(id),
-                Updates.set("transaction", named.getTransactionNumber()),
-                new UpdateOptions().upsert(true));
+        BsonDocument caller =
+                new BsonDocument("_id", id).append("transaction", new BsonInt64(named.getTransactionNumber()));
+        if (!caller.equals(lastCaller)) {
+            writers.replaceOne(Filters.eq(id), caller, new ReplaceOptions().upsert(true));
+            lastCaller = caller;
+        }
     }
 
     /** Returns the writers of both kinds whose tokens are smaller. */

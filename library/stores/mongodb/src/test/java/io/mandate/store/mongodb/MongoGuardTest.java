@@ -26,6 +26,7 @@ import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("servers")
 @Timeout(300)
 class MongoGuardTest {
+    private static final String FAIL_POINT = "the server's only fail point";
+
     private final Ledger ledger = new Ledger();
     private final MongoGuard guard = ledger.guard(Shared.CLIENT);
     private final Term old = StoppedTerm.of("billing", "a", 1);
@@ -138,6 +141,27 @@ class MongoGuardTest {
             holding.commitTransaction();
         }
         assertThat(ledger.entries()).containsExactly("rightful");
+    }
+
+    @Test
+    @ResourceLock(FAIL_POINT)
+    void aSuccessorThatMayNotKillWaits() {
+        try (MongoClient client = Shared.client(ledger.name, "");
+                ClientSession holding = inTransaction()) {
+            Shared.fail(ledger.name, "killSessions", 1_000, "{errorCode: 13}");
+            guard.once(old, holding, "7", ledger.appending("old"));
+            MongoGuard impatient = MongoGuard.on(client, "app")
+                    .resource(ledger.name)
+                    .timeout(Duration.ofSeconds(2))
+                    .build();
+
+            assertThatThrownBy(() -> impatient.fence(successor))
+                    .isExactlyInstanceOf(GuardException.class)
+                    .hasMessageNotContaining("not authorized");
+
+            holding.commitTransaction();
+        }
+        assertThat(ledger.entries()).containsExactly("old");
     }
 
     @Test
@@ -258,6 +282,7 @@ class MongoGuardTest {
     }
 
     @Test
+    @ResourceLock(FAIL_POINT)
     void aCommitWithoutAMajorityIsUnknownAndTheOperationIsNotDoneTwice() {
         try (MongoClient client = Shared.client(ledger.name, "")) {
             Shared.fail(ledger.name, "commitTransaction", 100, "{writeConcernError: {code: 100, errmsg: 'too few'}}");
