@@ -13,6 +13,11 @@ enum Change {
     BUILD_UPGRADED,
     SYNCHRONOUS_FAILOVER;
 
+    /** The other changes may stop the work until the operator acts. */
+    boolean isDeployment() {
+        return this != STORE_EMPTIED && this != STORE_PUT_BACK && this != SYNCHRONOUS_FAILOVER;
+    }
+
     /** Whether the records of the job reach every leader, so that each slot must run once. */
     boolean keepsJobs() {
         return switch (this) {

@@ -10,6 +10,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -65,15 +66,21 @@ final class ChangeScenario implements Closeable {
             }
             case BUILD_UPGRADED -> rollOut(plan.upgradeMoves() ? movedTo(otherStore) : new Deployment(build, before));
             case SYNCHRONOUS_FAILOVER -> {
-                fleet.awaitJobOnTime(); // so the first write that the standby lacks is the claim of a slot
+                // The job rests then, so its first write that the standby lacks is the claim of a slot.
+                fleet.awaitSlot(Instant::now);
                 whileFrozen(stores::failOver);
             }
         }
         fleet.requireProgress("after " + plan.change());
-        if (!fleet.awaitJobOnTime()) {
+        Instant end = Instant.now();
+        if (!fleet.awaitSlot(() -> end)) {
             result.gap("the job has not caught up, so its last slots are not judged");
         }
-        fleet.judge(result, List.of(Outage.of(List.of(plan.change()), fromNanos)), judge -> judge.judgeRows(plan));
+        Outage outage = Outage.of(List.of(plan.change()), fromNanos);
+        if (plan.change().isDeployment()) {
+            fleet.requireProgressThroughout(outage);
+        }
+        fleet.judge(result, List.of(outage), judge -> judge.judgeRows(plan));
     }
 
     private Deployment movedTo(Place place) {

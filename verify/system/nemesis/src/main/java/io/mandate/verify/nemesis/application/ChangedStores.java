@@ -4,7 +4,9 @@ import io.mandate.fixtures.PostgresReplicas;
 import io.mandate.fixtures.ServedStore;
 import io.mandate.verify.nemesis.rig.Programs;
 import io.mandate.verify.nemesis.worker.Place;
+import io.mandate.verify.nemesis.worker.Worker;
 import io.mandate.verify.process.ClusterNode;
+import io.mandate.verify.process.Pause;
 import io.mandate.verify.process.ProcessCluster;
 import java.io.Closeable;
 import java.io.IOException;
@@ -94,7 +96,10 @@ final class ChangedStores implements Closeable {
 
     void putBack() throws SQLException {
         if (onNode) {
-            replaceNode(() -> Programs.run("cp", "-aT", backup, node().dataDirectory()));
+            replaceNode(() -> {
+                Programs.run("cp", "-aT", backup, node().dataDirectory());
+                Pause.of(Worker.TTL); // a restore must end the leases, or their holders renew keys that have come back
+            });
         } else {
             execute("BEGIN; LOCK mandate; DELETE FROM mandate; INSERT INTO mandate SELECT * FROM backup; COMMIT");
         }

@@ -7,7 +7,6 @@ import io.mandate.verify.nemesis.rig.Outage;
 import io.mandate.verify.nemesis.rig.Programs;
 import io.mandate.verify.nemesis.worker.Ledgers;
 import io.mandate.verify.nemesis.worker.Worker;
-import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerProcess;
 import io.mandate.verify.result.Result;
 import java.io.Closeable;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Three instances that work on the ledgers of one scenario. */
 final class Fleet implements Closeable {
@@ -27,6 +27,9 @@ final class Fleet implements Closeable {
 
     /** Four TTLs: this judges whether the work goes on, and not how soon. */
     static final Duration PROGRESS_TIMEOUT = Worker.TTL.multipliedBy(4);
+
+    /** Only ends a scenario that would wait for ever: a starved JVM can take a minute to start. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     final Stage stage;
     final Journal journal;
@@ -52,9 +55,7 @@ final class Fleet implements Closeable {
     /** Waits until all instances run, and each resource has been written. */
     void awaitStart() {
         long startNanos = System.nanoTime();
-        holdsWithin(
-                ProcessCluster.READY_TIMEOUT,
-                () -> stalled(startNanos).isEmpty() && events.instances() == NAMES.size());
+        holdsWithin(START_TIMEOUT, () -> stalled(startNanos).isEmpty() && events.instances() == NAMES.size());
         requireProgress("at the start");
     }
 
@@ -63,7 +64,7 @@ final class Fleet implements Closeable {
         journal.note(instance + " gets " + deployment);
         instance.restart(deployment);
         ServerProcess process = instance.process();
-        if (!holdsWithin(ProcessCluster.READY_TIMEOUT, () -> process.logContains(Worker.JOINED))) {
+        if (!holdsWithin(START_TIMEOUT, () -> process.logContains(Worker.JOINED))) {
             throw new IllegalStateException(instance + " has not joined: see " + process.logFile());
         }
         journal.note(instance + " has joined");
@@ -92,11 +93,23 @@ final class Fleet implements Closeable {
         }
     }
 
-    /** Waits until the job has run the slot of the present second, and so rests. Returns whether that has happened. */
-    boolean awaitJobOnTime() {
+    /** No resource may have gone without a write for long, at any time of the outage. */
+    void requireProgressThroughout(Outage outage) {
+        events.readOn();
+        for (String resource : stage.setup().resources()) {
+            Duration gap =
+                    Duration.ofNanos(outage.longestGap(events.of(resource).acknowledgedNanos()));
+            if (gap.compareTo(PROGRESS_TIMEOUT) > 0) {
+                journal.found("NO_PROGRESS: nobody wrote " + resource + " for " + gap.toSeconds() + " s");
+            }
+        }
+    }
+
+    /** Waits until the job has run the slot of this time, or a later one. Returns whether that has happened. */
+    boolean awaitSlot(Supplier<Instant> time) {
         return holdsWithin(PROGRESS_TIMEOUT, () -> {
             events.readOn();
-            return events.of(Ledgers.RUNS).latestSlotSecond >= Instant.now().getEpochSecond();
+            return events.of(Ledgers.RUNS).latestSlotSecond >= time.get().getEpochSecond();
         });
     }
 

@@ -27,7 +27,8 @@ public record Outage(String fault, long fromNanos, long toNanos) {
         result.add("recovery", fault + " " + TimeUnit.NANOSECONDS.toMillis(longest));
     }
 
-    private long longestGap(List<Long> acknowledged) {
+    /** Returns the longest time without one of these writes, in nanoseconds. */
+    public long longestGap(List<Long> acknowledged) {
         long last = fromNanos;
         long longest = 0;
         for (long nanos : acknowledged.stream().sorted().toList()) {
