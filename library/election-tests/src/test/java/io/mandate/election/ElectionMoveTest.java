@@ -13,6 +13,7 @@ import io.mandate.testkit.SimulatedStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +187,32 @@ class ElectionMoveTest {
         fleet.runUntil(61);
 
         assertThat(fleet.slotsOf("bill")).startsWith(seconds(1, 60).toArray(Long[]::new));
+    }
+
+    @Test
+    void aLateMoveCatchesUpAlsoIfARunOfTheNewDeploymentWasCutOff() {
+        Election old = fleet.join("old");
+        old.schedule(SECONDLY).name("bill").missedRuns(MissedRuns.CATCH_UP).start(ledger::write);
+        fleet.runUntil(4);
+        fleet.soon(old.closeAsync());
+        fleet.runUntil(10);
+        AtomicBoolean paused = new AtomicBoolean();
+        fleet.join(fleet.on(second, "new"))
+                .schedule(SECONDLY)
+                .name("bill")
+                .missedRuns(MissedRuns.CATCH_UP)
+                .start((term, slot) -> {
+                    if (!paused.getAndSet(true)) {
+                        fleet.process("new").pauseHere(Duration.ofSeconds(10).toNanos());
+                    }
+                    term.requireValid(Duration.ZERO);
+                    ledger.write(term, slot);
+                });
+        fleet.runUntil(25);
+
+        fleet.soon(move("late", first, second).runAsync());
+
+        assertEachSlotOnceUntil(60);
     }
 
     @Test

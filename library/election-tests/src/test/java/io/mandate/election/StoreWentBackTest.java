@@ -8,6 +8,7 @@ import io.mandate.election.store.Entry;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,5 +40,29 @@ class StoreWentBackTest {
                 .singleElement()
                 .asString()
                 .contains("ran=2026-01-01T00:00:08Z", "stored=2026-01-01T00:00:03Z");
+    }
+
+    @Test
+    void aLeaderThatHasRepeatedARunOfADeadOneDoesNotRepeatItAgain() {
+        Schedule seldom = Schedule.fixedRate(Duration.ofSeconds(30));
+        fleet.join("a")
+                .schedule(seldom)
+                .name("mail")
+                .missedRuns(MissedRuns.CATCH_UP)
+                .start((term, slot) -> fleet.process("a").kill());
+        fleet.runUntil(31);
+        List<Entry> replicated = fleet.store.entries("mandate/");
+        fleet.join("b")
+                .schedule(seldom)
+                .name("mail")
+                .missedRuns(MissedRuns.CATCH_UP)
+                .start(fleet.work("mail"));
+        fleet.runUntil(45);
+
+        replicated.forEach(entry -> fleet.store.operatorWrites(entry.key(), entry.value()));
+        fleet.store.leases().forEach(fleet.store::operatorRevokes);
+        fleet.runUntil(61);
+
+        assertThat(fleet.slotsOf("mail")).containsExactly(30L, 60L);
     }
 }

@@ -1,6 +1,7 @@
 package io.mandate.election.internal.job;
 
 import io.mandate.election.JobRun;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.TermEnd;
 import io.mandate.election.internal.Refusal;
@@ -286,8 +287,12 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
 
     @Override
     public void returned(JobRun run, @Nullable Throwable thrown) {
+        boolean done = thrown == null && work != null && work.hasBegun();
         work = null;
         if (term.isOver()) {
+            if (!done && !run.requested() && job.settings().policy().missedRuns() == MissedRuns.CATCH_UP) {
+                ownRun.undone();
+            }
             reports.returnedLate(run);
             term.refusal().filter(last -> thrown != null).ifPresent(refusal -> cutOffBy(refusal, run));
             retired.run();
@@ -304,7 +309,7 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
     private void cutOffBy(Refusal refusal, JobRun run) {
         reports.refused(refusal.text());
         if (!run.requested()) {
-            ownRun.refused();
+            ownRun.undone();
         }
         JobStep.Note cutOff =
                 rules.refused(stored(), run, refusal.text(), scheduler.now().wallTime());
@@ -315,9 +320,9 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         enter(Stage.RECORDING, "the store, to record that the slot at " + run.slot() + " was run");
         SlotRecord end = new SlotRecord(run.slot(), term.token(), run.ended());
         if (!run.requested() && refused) {
-            ownRun.refused();
+            ownRun.undone();
         } else if (!run.requested()) {
-            ownRun.ended(end);
+            ownRun.ended(end, run);
         }
         Duration retryPause = RETRIES.pause(run.attempt() - 1, election.loop().random());
         update(record -> rules.returned(record, run, retryPause, refused), () -> {

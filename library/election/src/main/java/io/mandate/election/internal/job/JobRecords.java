@@ -93,8 +93,8 @@ final class JobRecords {
 
     /** The job as both records and this candidate's last run show it. */
     JobRecord current(Instant now) {
-        return rules.withNext(
-                rules.current(job(), ownRun.orStored(slot()), Objects.requireNonNullElse(since, now), now));
+        return rules.withNext(ownRun.withoutEndedRun(
+                rules.current(job(), ownRun.orStored(slot()), Objects.requireNonNullElse(since, now), now)));
     }
 
     /** When the next request is due after a failure; empty otherwise. */

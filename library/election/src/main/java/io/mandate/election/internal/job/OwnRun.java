@@ -1,5 +1,6 @@
 package io.mandate.election.internal.job;
 
+import io.mandate.election.JobRun;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.SlotRecord;
 import java.util.Optional;
@@ -12,29 +13,44 @@ import org.jspecify.annotations.Nullable;
 final class OwnRun {
     private @Nullable SlotRecord last;
     private @Nullable SlotRecord before;
+    /** The last run, if it has ended within its term. */
+    private @Nullable JobRun ended;
 
     void began(SlotRecord claim) {
         before = last;
         last = claim;
+        ended = null;
     }
 
-    void ended(SlotRecord end) {
+    void ended(SlotRecord end, JobRun run) {
         last = end;
+        ended = run;
     }
 
-    /** A guard has refused the run, so a move may bring a record in which its slot is still due. */
-    void refused() {
+    /** The run was refused or cut off, so a move may bring a record in which its slot is still due. */
+    void undone() {
         last = before;
     }
 
     /** The leader has decided on this record. If it is behind the run, the clock was set back, and the clock counts. */
     void decided(JobRecord job) {
-        if (isAheadOf(job)) {
+        if (hasLaterSlotThan(job)) {
             last = null;
         }
     }
 
     boolean isAheadOf(JobRecord job) {
+        return hasLaterSlotThan(job) || !withoutEndedRun(job).equals(job);
+    }
+
+    /**
+     * If the run was a repetition, a record that went back has its slot too, as that of an attempt that was cut off.
+     */
+    JobRecord withoutEndedRun(JobRecord job) {
+        return ended == null ? job : job.without(ended);
+    }
+
+    private boolean hasLaterSlotThan(JobRecord job) {
         return last != null && last.slot().isAfter(job.progress().through());
     }
 

@@ -25,6 +25,7 @@ final class ScheduledRun {
     private final Listener listener;
     private final InterruptibleRun thread;
     private final List<Scheduler.Timer> timers = new ArrayList<>();
+    private volatile boolean begun;
     private boolean interrupted;
     private boolean timedOut;
     private boolean stuck;
@@ -50,6 +51,7 @@ final class ScheduledRun {
                 () -> {
                     // The executor may have been slow.
                     if (!term.isOver()) {
+                        begun = true;
                         job.work().run(term.term(), run.slot());
                     }
                 },
@@ -78,6 +80,11 @@ final class ScheduledRun {
 
     Instant slot() {
         return run.slot();
+    }
+
+    /** Whether the work was called, which it is not if the term was over before. */
+    boolean hasBegun() {
+        return begun;
     }
 
     /** Whether it has ignored an interruption. */

@@ -111,6 +111,15 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         return new JobRecord(new Holder(election, token, holder.schedule), control, progress, totals);
     }
 
+    /** The job without what it shows as under way or due again of a run that has ended, or of its earlier attempts. */
+    public JobRecord without(JobRun ended) {
+        Optional<JobRun> running = progress.running.filter(
+                run -> run.requested() || !run.slot().equals(ended.slot()) || run.attempt() > ended.attempt());
+        Optional<Repeat> repeat =
+                progress.repeat.filter(next -> !next.slot.equals(ended.slot()) || next.attempt > ended.attempt());
+        return with(progress.withRunning(running).withRepeat(repeat));
+    }
+
     public JobRecord with(Control changed) {
         return new JobRecord(holder, changed, progress, totals);
     }
