@@ -35,6 +35,9 @@ final class GuardedJob {
 
     private final Set<Long> excused = new HashSet<>();
     private boolean inDoubt;
+    /** A process whose clock was ahead has run slots that others repeat only when their time has come. */
+    private long doubtedThrough = Long.MIN_VALUE;
+
     private long lastSlot;
     private long lastRunNanos;
     private long runBeforeLastNanos;
@@ -78,7 +81,7 @@ final class GuardedJob {
             unfinished.merge(slot, -1, Integer::sum);
         } else if (before.candidate().equals(term.candidate())) {
             violated("Own slot", "runs slot " + slot + " in " + term + ", and has run it in " + before);
-        } else if (inDoubt) {
+        } else if (inDoubt || slot <= doubtedThrough) {
             scene.count("slots repeated without a move or after a store went back");
         } else {
             violated("Slot twice", "runs slot " + slot + " in " + term + ", after " + before);
@@ -129,6 +132,9 @@ final class GuardedJob {
             if (!done.containsKey(slot) && excused.add(slot) && !mayLose) {
                 violated("Slot lost", "has not written slot " + slot);
             }
+        }
+        if (inDoubt) {
+            doubtedThrough = done.lastKey();
         }
         inDoubt = false;
     }

@@ -128,12 +128,10 @@ final class Resource {
         }
     }
 
-    /** A move to this deployment begins, so it may get the resource once more. */
+    /** A move to this deployment begins, so its instances may get the resource once more, spread or not. */
     void invite(Deployment deployment) {
         invited.add(new Place(deployment.store(), deployment.election()));
-        if (deployment.spread()) {
-            invited.add(new Place(deployment.store(), deployment.election() + "/jobs/" + name));
-        }
+        invited.add(new Place(deployment.store(), deployment.election() + "/jobs/" + name));
     }
 
     /** A change is over. Returns whether a store has got the resource without a move, by its larger tokens. */
