@@ -120,7 +120,7 @@ class WrittenTodayTest {
     }
 
     @Test
-    void theWriterOfAnObjectIsInTheIdsOfItsWritesAndThatOfATableInTheVersionOfItsFence() throws Exception {
+    void objectsAndTablesHaveTheirAdditionsWithinIdsAndNumbers() throws Exception {
         GuardedLedger.write(GuardedLedger.Kind.OBJECT, today, scratch);
         GuardedLedger.write(GuardedLedger.Kind.H2, today, scratch);
 
@@ -133,6 +133,12 @@ class WrittenTodayTest {
                 .findFirst()
                 .orElseThrow();
         assertThat(version >>> 62).as("the bit that announces a writer").isOne();
+        long recorded = Files.readAllLines(today.resolve("h2.sql")).stream()
+                .filter(row -> row.startsWith("INSERT INTO MANDATE_OPERATION"))
+                .mapToLong(row -> Long.parseLong(row.replaceAll(".*, (\\d+), '.*", "$1")))
+                .findFirst()
+                .orElseThrow();
+        assertThat(recorded >>> 42).as("the retention above the time").isPositive();
     }
 
     @ParameterizedTest
