@@ -74,7 +74,8 @@ final class Attempt {
     private void requireWhole(FenceTable.Mark mark) throws SQLException {
         // A mark that the work has committed survives a later rollback, and so proves nothing about it.
         boolean markMayDeceive = loan.continuity().isInDoubt() && loan.hasLostAConflict();
-        if (markMayDeceive || !fence.unmark(connection(), term, mark)) {
+        boolean mayHaveLostLock = loan.continuity().isInDoubt() || loan.failure() != null;
+        if (markMayDeceive || !fence.unmark(connection(), term, mark, mayHaveLostLock)) {
             throw rolledBack(loan.failure());
         }
         term.requireValid(Duration.ZERO);

@@ -5,7 +5,6 @@ import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.spi.retry.LogText;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -34,8 +33,8 @@ sealed class Eviction permits PostgresEviction, MySqlEviction {
     private static final Logger LOG = LoggerFactory.getLogger(Eviction.class);
 
     /** The statements that lock the fence's row. */
-    interface Locking {
-        void run() throws SQLException;
+    interface Locking<T> {
+        T run() throws SQLException;
     }
 
     final String table;
@@ -68,8 +67,8 @@ sealed class Eviction permits PostgresEviction, MySqlEviction {
     void beforeTransaction(Connection connection, Term term) {}
 
     /** Runs the statements that lock the row. They call the methods below. */
-    void lock(Connection connection, Term term, Locking locking) throws SQLException {
-        locking.run();
+    <T> T lock(Connection connection, Term term, Locking<T> locking) throws SQLException {
+        return locking.run();
     }
 
     /** Tags the transaction, and sets the row's version if a condition holds. Returns false if it may not have. */
@@ -101,9 +100,9 @@ sealed class Eviction permits PostgresEviction, MySqlEviction {
     }
 
     /** Returns the SHA-256 of a name. */
-    static ByteBuffer hash(String name) {
+    static byte[] hash(String name) {
         try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8)));
+            return MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException everyJvmHasIt) {
             throw new AssertionError(everyJvmHasIt);
         }

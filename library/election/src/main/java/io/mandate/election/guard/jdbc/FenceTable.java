@@ -49,6 +49,16 @@ final class FenceTable {
         }
     }
 
+    /** What a write does about a mark of its term that the row has. */
+    private enum Marking {
+        /** Keeps it, and sets none. */
+        NONE,
+        /** Replaces it: an earlier transaction has left it. */
+        FIRST,
+        /** Replaces it, and puts it back afterwards: it may be that of an enclosing write. */
+        NESTED
+    }
+
     private record Row(String election, long token, long version) {
         Fence fence() {
             return new Fence(election, token, FenceVersion.writerOf(version));
@@ -95,53 +105,46 @@ final class FenceTable {
      * @throws SQLTimeoutException if another transaction kept the row for longer than the lock timeout
      */
     void advance(Connection connection, Term term) throws SQLException {
-        advance(connection, term, null);
+        advance(connection, term, Marking.NONE);
     }
 
     /** As {@link #advance}, as the first statement of a transaction, which it marks. */
     Mark advanceAndMark(Connection connection, Term term) throws SQLException {
-        Mark mark = Mark.next(FenceVersion.nextStamp());
         eviction(connection).beforeTransaction(connection, term);
-        advance(connection, term, mark);
-        return mark;
+        return advance(connection, term, Marking.FIRST);
     }
 
-    /** Marks a transaction that holds the row, and may have a mark already. */
-    Mark mark(Connection connection) throws SQLException {
-        String table = schema.table(connection, NAME);
-        Row row = read(connection, table);
-        if (row == null) {
-            throw changedMeanwhile(table, null);
-        }
-        Mark mark = Mark.next(row.version() % LOW);
-        String sql = "UPDATE " + table + " SET version = version + ?" + whereResource(connection);
-        Sql.of(sql, mark.own() - mark.outer(), resource).write(connection, lockTimeout);
-        return mark;
+    /** As {@link #advance}, and marks a transaction that may have a mark already. */
+    Mark enter(Connection connection, Term term) throws SQLException {
+        return advance(connection, term, Marking.NESTED);
     }
 
     /**
      * Takes a mark out. An UPDATE, so that it reads no snapshot, and holds the row even if the mark was committed.
      *
+     * @param mayWait false if no statement has failed or may have committed, so that the transaction has the lock
      * @return false if the row does not have it
      */
-    boolean unmark(Connection connection, Term term, Mark mark) throws SQLException {
+    boolean unmark(Connection connection, Term term, Mark mark, boolean mayWait) throws SQLException {
         String sql = "UPDATE " + schema.table(connection, NAME) + " SET version = ?" + whereResource(connection)
                 + " AND token = ? AND version BETWEEN ? AND ?";
         long base = FenceVersion.of(Fence.of(term).writer());
         long marked = base + mark.own();
         Sql update = Sql.of(sql, base + mark.outer(), resource, term.token(), marked, marked + STAMP - 1);
-        return update.write(connection, lockTimeout) > 0;
+        return update.write(connection, mayWait ? lockTimeout : Sql.UNTIMED) > 0;
     }
 
     static String whereResource(Connection connection) throws SQLException {
         return " WHERE " + Dialect.of(connection).resource() + " = ?";
     }
 
-    private void advance(Connection connection, Term term, @Nullable Mark mark) throws SQLException {
+    private Mark advance(Connection connection, Term term, Marking marking) throws SQLException {
         String table = schema.table(connection, NAME);
         long startNanos = System.nanoTime();
         try {
-            eviction(connection).lock(connection, term, () -> lock(connection, table, term, mark));
+            Mark mark = eviction(connection).lock(connection, term, () -> lock(connection, table, term, marking));
+            TermAccess.stateOf(term).admitted(resource);
+            return mark;
         } catch (SQLException failure) {
             if (SqlFailures.isTimeout(failure)) {
                 throw new SQLTimeoutException(
@@ -165,42 +168,61 @@ final class FenceTable {
                         + " ms by a limit of its own, such as lock_timeout or busy_timeout: raise that too";
     }
 
-    private void lock(Connection connection, String table, Term term, @Nullable Mark mark) throws SQLException {
+    /** Returns the mark, which the row has unless none was to be set. */
+    private Mark lock(Connection connection, String table, Term term, Marking marking) throws SQLException {
+        Eviction way = eviction(connection);
+        long base = FenceVersion.of(Fence.of(term).writer());
         for (int round = 0; round < ROUNDS_MAX; round++) {
-            long low = mark == null ? FenceVersion.nextStamp() : mark.own();
-            if (renew(connection, term, low) || take(connection, table, term, low)) {
-                TermAccess.stateOf(term).admitted(resource);
-                return;
+            Mark mark = Mark.next(FenceVersion.nextStamp());
+            long version = base + (marking == Marking.NONE ? mark.outer() : mark.own());
+            if (renew(connection, term, version, marking)) {
+                return mark;
+            }
+            way.beforeRead(connection, term);
+            Row row = read(connection, table);
+            if (row == null || !row.fence().admit(resource, term).equals(row.fence())) {
+                way.beforeTake(connection, term);
+                if (take(connection, table, term, row, version)) {
+                    return mark;
+                }
+            } else if (marking == Marking.NESTED && row.version() >= base + MARKED) {
+                long low = row.version() - base;
+                Mark inner = Mark.next(low - low % STAMP + (low + 1) % STAMP);
+                Sql isUnchanged = isOf(term).plus(" AND version = ?", row.version());
+                if (way.renew(connection, term, Sql.of("?", base + inner.own()), isUnchanged)) {
+                    return inner;
+                }
             }
         }
         throw changedMeanwhile(table, null);
     }
 
     /** Locks and stamps the row if it is the term's: if {@link FenceVersion#writerOf} would return its writer. */
-    private boolean renew(Connection connection, Term term, long low) throws SQLException {
+    private boolean renew(Connection connection, Term term, long version, Marking marking) throws SQLException {
         Dialect dialect = Dialect.of(connection);
-        long base = FenceVersion.of(Fence.of(term).writer());
+        long base = version - version % LOW;
         String count = dialect.remainder("version", STAMP);
-        String isMarked = dialect.remainder("version", LOW) + " >= " + MARKED;
-        String version = low >= MARKED
-                ? "?"
-                : "CASE WHEN " + isMarked + " THEN version - " + count + " + "
-                        + dialect.remainder("(version + 1)", STAMP) + " ELSE ? END";
-        Sql isOwn = Sql.of("election = ? AND token = ?", term.election(), term.token())
-                .plus(" AND version BETWEEN ? AND ?", base + 1, base + LOW - 1)
-                .plus(" AND (" + count + " = 0 OR " + isMarked + ")");
-        return eviction(connection).renew(connection, term, Sql.of(version, base + low), isOwn);
+        Sql next = marking != Marking.NONE
+                ? Sql.of("?", version)
+                : Sql.of("CASE WHEN version >= ? THEN version - " + count + " + ", base + MARKED)
+                        .plus(dialect.remainder("(version + 1)", STAMP) + " ELSE ? END", version);
+        long end = base + (marking == Marking.NESTED ? MARKED : LOW);
+        Sql isOwn = isOf(term)
+                .plus(
+                        " AND version > ? AND version < ? AND (" + count + " = 0 OR version >= ?)",
+                        base,
+                        end,
+                        base + MARKED);
+        return eviction(connection).renew(connection, term, next, isOwn);
     }
 
-    /** Makes the row the term's, or throws why not. Returns false if it is the term's, or has changed meanwhile. */
-    private boolean take(Connection connection, String table, Term term, long low) throws SQLException {
-        eviction(connection).beforeRead(connection, term);
-        Row row = read(connection, table);
-        if (row != null && row.fence().admit(resource, term).equals(row.fence())) {
-            return false;
-        }
-        eviction(connection).beforeTake(connection, term);
-        long version = FenceVersion.of(Fence.of(term).writer()) + low;
+    private static Sql isOf(Term term) {
+        return Sql.of("election = ? AND token = ?", term.election(), term.token());
+    }
+
+    /** Makes the row the term's. Returns false if it is no longer the row that has admitted the term. */
+    private boolean take(Connection connection, String table, Term term, @Nullable Row row, long version)
+            throws SQLException {
         if (row == null) {
             insert(connection, table, term, version);
             return true;

@@ -44,7 +44,7 @@ final class FenceVersion {
 
     /** Returns the version of a writer, with 0 in the low bits. */
     static long of(long writer) {
-        return HAS_WRITER | (writer / TERMS) << COUNTER_SHIFT | (writer % TERMS) * LOW;
+        return HAS_WRITER | ((writer / TERMS) << COUNTER_SHIFT) | (writer % TERMS * LOW);
     }
 
     /** Returns the low bits for the next write. */

@@ -33,7 +33,7 @@ public final class FencedTransaction {
     private final FenceTable.Mark mark;
     private boolean confirmed;
 
-    /** @param connection has advanced the fence */
+    /** Fences the connection's transaction. */
     FencedTransaction(Connection connection, Term term, String resource, FenceTable fence, OperationTable operations)
             throws SQLException {
         this.connection = connection;
@@ -41,7 +41,7 @@ public final class FencedTransaction {
         this.resource = resource;
         this.fence = fence;
         this.operations = operations;
-        this.mark = fence.mark(connection);
+        this.mark = fence.enter(connection, term);
     }
 
     /**
@@ -75,7 +75,7 @@ public final class FencedTransaction {
     public void confirm() throws SQLException {
         requireUnconfirmed();
         confirmed = true;
-        if (connection.getAutoCommit() || !fence.unmark(connection, term, mark)) {
+        if (connection.getAutoCommit() || !fence.unmark(connection, term, mark, true)) {
             throw new OutcomeUnknownException(
                     resource,
                     "the fence was lost before the commit: the database rolled back after an error that was caught,"

@@ -151,7 +151,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * before its commit. Use it unless every {@code SQLException} in the transaction leads to a rollback.
      */
     public FencedTransaction enter(Term term, Connection connection) throws SQLException {
-        fence(term, connection);
+        prepare(term, connection);
         return new FencedTransaction(connection, term, options.resource(), fence, operations);
     }
 
@@ -167,6 +167,11 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      */
     @Override
     public void fence(Term term, Connection connection) throws SQLException {
+        prepare(term, connection);
+        fence.advance(connection, term);
+    }
+
+    private void prepare(Term term, Connection connection) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalArgumentException(
                     "the connection commits after every statement, which would unlock the fence of "
@@ -175,7 +180,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         }
         term.requireValid(Duration.ZERO);
         limitIdleness(connection);
-        fence.advance(connection, term);
     }
 
     private <T extends @Nullable Object> T exclusively(Term term, Attempt.Step<T> step) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -49,9 +50,24 @@ final class MySqlEviction extends Eviction {
     /** How long a writer looks itself; a large transaction takes longer to roll back. */
     private static final Duration OWN_LOOK_MAX = Duration.ofSeconds(1);
 
+    private static final Executor CHECKS =
+            CompletableFuture.delayedExecutor(GRACE.toNanos() / 2, TimeUnit.NANOSECONDS, Runnable::run);
+
+    /** A write within the statements that lock the rows. */
+    private static final class Waiter {
+        final long sinceNanos = System.nanoTime();
+        final Connection connection;
+        final Term term;
+
+        Waiter(Connection connection, Term term) {
+            this.connection = connection;
+            this.term = term;
+        }
+    }
+
     private record Holder(String election, long token, long version) {
         Fence fence() {
-            return new Fence(election, token, version >> COUNTER_SHIFT << TermOrigin.TERM_BITS);
+            return new Fence(election, token, (version >> COUNTER_SHIFT) << TermOrigin.TERM_BITS);
         }
 
         long session() {
@@ -65,6 +81,9 @@ final class MySqlEviction extends Eviction {
     private final DataSource dataSource;
     private final String holderRow;
 
+    private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean checkScheduled = new AtomicBoolean();
+
     /** The tokens for which a thread looks. */
     private final Set<Long> watched = ConcurrentHashMap.newKeySet();
 
@@ -77,7 +96,7 @@ final class MySqlEviction extends Eviction {
     MySqlEviction(String table, JdbcGuardOptions options, DataSource dataSource) {
         super(table, options);
         this.dataSource = dataSource;
-        this.holderRow = " holder " + HexFormat.of().formatHex(hash(resource).array(), 0, 16);
+        this.holderRow = " holder " + HexFormat.of().formatHex(hash(resource), 0, 16);
     }
 
     @Override
@@ -104,13 +123,14 @@ final class MySqlEviction extends Eviction {
     }
 
     @Override
-    void lock(Connection connection, Term term, Locking locking) throws SQLException {
-        AtomicBoolean waiting = new AtomicBoolean(true);
-        watchAfterGrace(connection, term, waiting);
+    <T> T lock(Connection connection, Term term, Locking<T> locking) throws SQLException {
+        Waiter waiter = new Waiter(connection, term);
+        waiters.add(waiter);
+        scheduleCheck();
         try {
-            locking.run();
+            return locking.run();
         } finally {
-            waiting.set(false);
+            waiters.remove(waiter);
         }
     }
 
@@ -129,9 +149,9 @@ final class MySqlEviction extends Eviction {
                 .plus(tag(term, "version"))
                 .plus(", ")
                 .plus(version)
-                .plus(") WHERE resource IN (?, ?) AND (resource = ? OR (", holderRow, resource, holderRow)
+                .plus(") WHERE resource IN (?, ?) AND IF(resource = ?, ", holderRow, resource, resource)
                 .plus(condition)
-                .plus("))");
+                .plus(", TRUE)");
         return update.write(connection, timeout) == 2;
     }
 
@@ -164,29 +184,34 @@ final class MySqlEviction extends Eviction {
                 counterOf(term) << COUNTER_SHIFT);
     }
 
-    private void watchAfterGrace(Connection waiter, Term term, AtomicBoolean waiting) {
-        CompletableFuture.delayedExecutor(GRACE.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(() -> {
-                    if (!waiting.get()) {
-                        return;
-                    }
-                    if (watched.add(term.token())) {
-                        Thread thread = new Thread(() -> watch(waiter, term, waiting), "mandate-guard-eviction");
-                        thread.setDaemon(true);
-                        thread.start();
-                    } else {
-                        watchAfterGrace(waiter, term, waiting);
-                    }
-                });
+    /** One timer serves all writes, because waking its thread for each would cost more than the tag. */
+    private void scheduleCheck() {
+        if (checkScheduled.compareAndSet(false, true)) {
+            CHECKS.execute(this::checkWaiters);
+        }
+    }
+
+    private void checkWaiters() {
+        checkScheduled.set(false);
+        for (Waiter waiter : waiters) {
+            scheduleCheck();
+            if (System.nanoTime() - waiter.sinceNanos >= GRACE.toNanos() && watched.add(waiter.term.token())) {
+                Thread thread = new Thread(() -> watch(waiter), "mandate-guard-eviction");
+                thread.setDaemon(true);
+                thread.start();
+            }
+        }
     }
 
     /** If the pool is exhausted, the look comes after the write has given up, and helps the next write. */
-    private void watch(Connection waiter, Term term, AtomicBoolean waiting) {
+    private void watch(Waiter waiter) {
+        Term term = waiter.term;
         try {
             long pauseNanos = POLL.toNanos();
             do {
                 Connection other = dataSource.getConnection();
-                if (other == waiter) {
+                if (other == waiter.connection) {
+                    // The data source has a single connection, whose transaction must not be touched.
                     return;
                 }
                 try (other) {
@@ -197,7 +222,7 @@ final class MySqlEviction extends Eviction {
                     pauseNanos = stale != null ? POLL.toNanos() : Math.min(2 * pauseNanos, POLL_MAX.toNanos());
                 }
                 LockSupport.parkNanos(pauseNanos);
-            } while (waiting.get());
+            } while (waiters.contains(waiter));
         } catch (SQLException failure) {
             warn(failure);
         } finally {

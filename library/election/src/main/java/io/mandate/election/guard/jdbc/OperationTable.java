@@ -8,7 +8,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -44,14 +43,12 @@ final class OperationTable {
 
     private final GuardSchema schema;
     private final String resource;
-    private final Duration timeout;
     private final Retention retention;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
     OperationTable(JdbcGuardOptions options, GuardSchema schema) {
         this.schema = schema;
         this.resource = options.resource();
-        this.timeout = options.lockTimeout();
         this.retention = Retention.declare(resource, options.retentionAge(), options.retentionCount());
     }
 
@@ -205,10 +202,10 @@ final class OperationTable {
         if (numbers <= PURGE_MAX) {
             return before.first();
         }
-        long from = before.first() + Math.floorMod(before.last() * SCATTER >>> 1, numbers);
+        long from = before.first() + Math.floorMod((before.last() * SCATTER) >>> 1, numbers);
         return Sql.of("SELECT MIN(operation_number) FROM " + table + FenceTable.whereResource(connection), resource)
                 .plus(" AND operation_number >= ?", from)
-                .rows(connection, timeout, row -> row.getLong(1))
+                .rows(connection, Sql.UNTIMED, row -> row.getLong(1))
                 .get(0);
     }
 
@@ -220,6 +217,6 @@ final class OperationTable {
                 .plus(" AND recorded_millis BETWEEN ? AND ?", base, base + Retention.TIMES - 1)
                 .plus(" AND (operation_number <= ?", before.last() + 1 - kept.count())
                 .plus(" OR recorded_millis < ?)", base + before.nowMillis() - kept.ageMillis())
-                .write(connection, timeout);
+                .write(connection, Sql.UNTIMED);
     }
 }

@@ -50,7 +50,7 @@ final class PostgresEviction extends Eviction {
 
     PostgresEviction(String table, JdbcGuardOptions options) {
         super(table, options);
-        ByteBuffer hash = hash(resource);
+        ByteBuffer hash = ByteBuffer.wrap(hash(resource));
         // The two lowest bits keep the three keys apart.
         highKey = hash.getInt() & (HALF - 3);
         lowKey = (hash.getInt() & (HALF - 3)) + 1;
@@ -84,13 +84,13 @@ final class PostgresEviction extends Eviction {
     }
 
     @Override
-    void lock(Connection connection, Term term, Locking locking) throws SQLException {
+    <T> T lock(Connection connection, Term term, Locking<T> locking) throws SQLException {
         if (looksAgain == term.token()) {
             looksAgain = NO_TOKEN;
             endPredecessors(connection, term);
         }
         try {
-            locking.run();
+            return locking.run();
         } catch (SQLException failure) {
             if (SqlFailures.isTimeout(failure)) {
                 looksAgain = term.token();
@@ -119,9 +119,9 @@ final class PostgresEviction extends Eviction {
         String lock = "pg_try_advisory_xact_lock_shared(?)";
         return Sql.of(
                 "(" + lock + " AND " + lock + " AND " + lock + ")",
-                highKey << 32 | term.token() >>> 32,
-                lowKey << 32 | (term.token() & HALF),
-                originKey << 32 | electionOf(term) << COUNTER_BITS | counterOf(term));
+                (highKey << 32) | (term.token() >>> 32),
+                (lowKey << 32) | (term.token() & HALF),
+                (originKey << 32) | (electionOf(term) << COUNTER_BITS) | counterOf(term));
     }
 
     private static long electionOf(Term term) {
@@ -161,7 +161,7 @@ final class PostgresEviction extends Eviction {
     }
 
     private static Tagged tagged(ResultSet row) throws SQLException {
-        return new Tagged(row.getString(1), row.getLong(2) << 32 | row.getLong(3), row.getLong(4));
+        return new Tagged(row.getString(1), (row.getLong(2) << 32) | row.getLong(3), row.getLong(4));
     }
 
     /** A tag has no room for the name of another election. It is taken for the former one, if there is any. */

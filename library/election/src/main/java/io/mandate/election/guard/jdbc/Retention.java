@@ -67,7 +67,7 @@ record Retention(long ageMillis, long count) {
 
     /** Returns {@code recorded_millis} of an operation of this guard at the time 0. */
     long base() {
-        return ((long) ceiling(AGES_MILLIS, ageMillis) << COUNT_BITS | ceiling(COUNTS, count)) * TIMES;
+        return (((long) ceiling(AGES_MILLIS, ageMillis) << COUNT_BITS) | ceiling(COUNTS, count)) * TIMES;
     }
 
     private Retention max(Retention other) {

@@ -16,6 +16,9 @@ record Sql(String text, List<Object> parameters) {
         T read(ResultSet row) throws SQLException;
     }
 
+    /** For a statement that cannot wait for a lock. A timeout costs a timer in most drivers. */
+    static final Duration UNTIMED = Duration.ZERO;
+
     private interface Execution<T> {
         T run(PreparedStatement statement) throws SQLException;
     }
@@ -60,6 +63,9 @@ record Sql(String text, List<Object> parameters) {
                 } else {
                     statement.setString(i + 1, (String) parameters.get(i));
                 }
+            }
+            if (timeout.isZero()) {
+                return execution.run(statement);
             }
             // H2 keeps the query timeout for the whole connection.
             int before = statement.getQueryTimeout();

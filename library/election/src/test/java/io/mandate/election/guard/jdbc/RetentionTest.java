@@ -13,7 +13,7 @@ class RetentionTest {
         Retention retention = Retention.declare("codes", age, count);
 
         assertThat(retention).isEqualTo(new Retention(age.toMillis(), count));
-        assertThat(retention.base()).isEqualTo(ageCode << 51 | countCode << 42);
+        assertThat(retention.base()).isEqualTo((ageCode << 51) | (countCode << 42));
         assertThat(Retention.declare("codes", age, 1).forRow("codes", retention.base() + 7))
                 .isEqualTo(retention);
     }
