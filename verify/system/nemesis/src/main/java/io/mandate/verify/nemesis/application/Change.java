@@ -13,9 +13,9 @@ enum Change {
     BUILD_UPGRADED,
     SYNCHRONOUS_FAILOVER;
 
-    /** The other changes may stop the work until the operator acts. */
-    boolean isDeployment() {
-        return this != STORE_EMPTIED && this != STORE_PUT_BACK && this != SYNCHRONOUS_FAILOVER;
+    /** Whether the work must go on all the time. After a mistake or an outage it may stop until the operator acts. */
+    boolean isOrderly() {
+        return keepsJobs() && this != SYNCHRONOUS_FAILOVER;
     }
 
     /** Whether the records of the job reach every leader, so that each slot must run once. */

@@ -77,7 +77,7 @@ final class ChangeScenario implements Closeable {
             result.gap("the job has not caught up, so its last slots are not judged");
         }
         Outage outage = Outage.of(List.of(plan.change()), fromNanos);
-        if (plan.change().isDeployment()) {
+        if (plan.change().isOrderly()) {
             fleet.requireProgressThroughout(outage);
         }
         fleet.judge(result, List.of(outage), judge -> judge.judgeRows(plan));
