@@ -13,6 +13,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,9 @@ import org.jspecify.annotations.Nullable;
 public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connection> {
     /** With the pauses between them about a second, in which a conflict with each of as many other writers can pass. */
     static final int TRIES_MAX = 10;
+
+    /** How often a write that has lost its session asks whether a successor has come. */
+    private static final int PROBES_MAX = 5;
 
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(4), Duration.ofMillis(250));
 
@@ -237,15 +241,26 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      */
     private void throwIfEvicted(Term term, Exception failure) {
         try {
-            term.requireValid(Duration.ZERO);
-            try (Transaction neverCommitted = Transaction.begin(dataSource, JdbcIsolation.READ_COMMITTED)) {
-                fence.advance(neverCommitted.connection(), term);
+            // The successor may still be on its way to the row, and may end the session of a probe too.
+            for (int probes = 1; probe(term) && probes < PROBES_MAX; probes++) {
+                LockSupport.parkNanos(Eviction.GRACE.toNanos());
             }
         } catch (GuardException | TermEndedException over) {
             over.addSuppressed(failure);
             throw over;
+        }
+    }
+
+    /** Throws if the fence refuses a term, and writes nothing. Returns whether it is worth asking again. */
+    private boolean probe(Term term) {
+        term.requireValid(Duration.ZERO);
+        boolean connected = false;
+        try (Transaction neverCommitted = Transaction.begin(dataSource, JdbcIsolation.READ_COMMITTED)) {
+            connected = true;
+            fence.advance(neverCommitted.connection(), term);
+            return true;
         } catch (SQLException noAnswer) {
-            // Then the database has failed, and the caller is told of the first failure.
+            return connected && !SqlFailures.isTimeout(noAnswer);
         }
     }
 

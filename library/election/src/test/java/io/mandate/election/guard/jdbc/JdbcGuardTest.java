@@ -102,8 +102,14 @@ class JdbcGuardTest {
             for (long token = 1; token <= 6; token++) {
                 Term term = FixedTerm.of(token);
                 writes.add(() -> {
+                    // A writer whose session is ended in its commit could not say whether it has written.
+                    JdbcGuard waiting = JdbcGuard.on(dataSource)
+                            .resource(resource)
+                            .isolation(setting.isolation())
+                            .endStaleTransactions(false)
+                            .build();
                     try {
-                        return guard(resource).update(term, connection -> effect(connection, resource));
+                        return waiting.update(term, connection -> effect(connection, resource));
                     } catch (StaleTokenException late) {
                         return 0;
                     }

@@ -274,6 +274,7 @@ class PausedWriterTest {
                 .resource("invoices")
                 .isolation(setting.isolation())
                 .idleTransactionTimeout(Duration.ofMillis(200))
+                .endStaleTransactions(false)
                 .build();
         Future<Integer> paused = writing(idle, FixedTerm.of(1), 1);
         pause.awaitReached();
