@@ -4,6 +4,7 @@ import io.mandate.election.ElectionBuilder;
 import io.mandate.election.ElectionMove;
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.store.CasResult;
@@ -29,6 +30,11 @@ final class Counters {
         ElectionMove move = target.move(step.name()).spread(to.spread()).aboveToken(step.aboveToken());
         step.from().ifPresent(from -> move.from(connect.apply(from.store())).formerName(from.election()));
         return move.runAsync();
+    }
+
+    /** Whether a move has begun the counter of a term. */
+    static boolean isAfterMove(Term term) {
+        return term.token() != TermAccess.stateOf(term).origin().creation();
     }
 
     /** Whether the counters of two terms have the same id. Two stores draw the same one once in 16,000 times. */

@@ -98,7 +98,7 @@ final class Resource {
         if (last != null && lastPlace != null && !lastPlace.equals(place)) {
             replaced.add(lastPlace);
             boolean uninvited = !invited.remove(place);
-            takenWithoutMove |= uninvited;
+            takenWithoutMove |= uninvited || !Counters.isAfterMove(term);
             boolean returns = uninvited && replaced.contains(place);
             if (returns && Counters.haveOneId(term, last)) {
                 scene.count("turns of two counters with one id");
