@@ -38,6 +38,11 @@ class LostCommitsTest {
             epoch++;
         }
 
+        /** A backup is put back, which begins no epoch. Empty commits keep later versions apart from lost ones. */
+        void restore(int lostCommits) {
+            log.subList(log.size() - lostCommits, log.size()).replaceAll(lost -> Map.entry("", ""));
+        }
+
         private VersionedRecord find(String name) {
             for (int at = log.size() - 1; at >= 0; at--) {
                 if (log.get(at).getKey().equals(name)) {
@@ -117,6 +122,20 @@ class LostCommitsTest {
         assertThat(keys()).containsExactly("e/kept", "e/deleted");
         assertThat(get(holder.renew(lease))).isPresent();
         assertThat(keys()).containsExactly("e/kept");
+    }
+
+    @Test
+    void aDeletionThatARestoreHasUndoneIsRepeated() {
+        long lease = grant();
+        Entry released = create("e/deleted", lease);
+        get(holder.renew(lease));
+        delete(released);
+
+        database.restore(2);
+
+        assertThat(keys()).containsExactly("e/deleted");
+        assertThat(get(holder.renew(lease))).isPresent();
+        assertThat(keys()).isEmpty();
     }
 
     @Test

@@ -56,6 +56,13 @@ final class Deletions {
         return lease == null ? 0 : lease.reliedOn;
     }
 
+    /** The lease's record has gone back. A restore does that within an epoch, so each deletion is repeated once. */
+    void mayBeUndone(long leaseId) {
+        for (Deletion deletion : of(leaseId)) {
+            add(new Deletion(deletion.key, deletion.creation, leaseId, Long.MIN_VALUE));
+        }
+    }
+
     void repeated(Deletion deletion) {
         OfLease lease = leases.get(deletion.leaseId);
         if (lease != null) {

@@ -397,9 +397,12 @@ final class Leases {
     /** A lease on which deleted keys may be back is left to run out: its holder still has terms to end. */
     private CompletableFuture<Optional<Long>> lookAndRenew(long leaseId, Renewal renewal, int attempts) {
         long reliedOn = deletions.reliedOn(leaseId);
+        long written = heldHere(leaseId).map(last -> last.lease.renewals()).orElse(0L);
         return findLiving(leaseId, attempts).thenCompose(living -> {
             if (living.isEmpty()) {
                 deletions.leaseEnded(leaseId);
+            } else if (living.get().lease.renewals() < written) {
+                deletions.mayBeUndone(leaseId);
             }
             return living.isEmpty() || living.get().lease.renewals() < reliedOn
                     ? CompletableFuture.completedFuture(Optional.empty())
