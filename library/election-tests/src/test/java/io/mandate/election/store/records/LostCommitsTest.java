@@ -125,6 +125,26 @@ class LostCommitsTest {
     }
 
     @Test
+    void noLeaseGetsTheIdOfOneThatARestoreHasLost() {
+        grantAndRevoke(300);
+        int backedUp = database.log.size();
+        List<Long> lost = grantAndRevoke(50);
+
+        database.restore(database.log.size() - backedUp);
+
+        assertThat(grantAndRevoke(50)).doesNotContainAnyElementsOf(lost);
+    }
+
+    private List<Long> grantAndRevoke(int leases) {
+        List<Long> ids = new ArrayList<>();
+        for (int i = 0; i < leases; i++) {
+            ids.add(grant());
+            holder.revoke(ids.get(i)).toCompletableFuture().join();
+        }
+        return ids;
+    }
+
+    @Test
     void aDeletionThatARestoreHasUndoneIsRepeated() {
         long lease = grant();
         Entry released = create("e/deleted", lease);

@@ -47,6 +47,9 @@ final class Leases {
     /** The count of leases in a new record begins at random below this. */
     private static final long FIRST_GENERATIONS = 1L << 40;
 
+    /** Leaves room for 500 million leases in each record. */
+    private static final long STEP_MAX = 1 << 20;
+
     /** More leases than a failover can lose in one record. */
     private static final long GENERATIONS_PER_EPOCH = 1 << 10;
 
@@ -317,9 +320,10 @@ final class Leases {
 
     private CompletableFuture<LeaseGrant> grantAfter(Seen free, long ttlMillis, int round) {
         Moment sent = loop.now();
-        // Each epoch counts in other steps, so no lease gets the id of one that a failover has lost.
+        // The step is random, so that no lease gets the id of one that a failover or a restore has lost.
+        long step = 1 + random.nextLong(STEP_MAX);
         LeaseRecord lease = new LeaseRecord(
-                free.lease.leaseId() + LEASES_MAX * (1 + epoch * GENERATIONS_PER_EPOCH),
+                free.lease.leaseId() + LEASES_MAX * (step + epoch * GENERATIONS_PER_EPOCH),
                 ttlMillis,
                 ttlMillis,
                 0,
