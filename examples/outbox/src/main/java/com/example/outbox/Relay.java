@@ -100,7 +100,6 @@ public final class Relay implements PartitionWork {
     private JdbcGuard tableGuard(int partition) {
         return JdbcGuard.on(database)
                 .resource("outbox-" + partition)
-                .idleTransactionTimeout(TTL) // or a paused relay would keep its locks
                 .build();
     }
 

@@ -13,7 +13,7 @@ public final class WrongElectionException extends GuardException {
         super(
                 "write to " + resource + " refused, nothing was written: it is guarded by election '" + owner
                         + "', not by '" + term.election() + "', and tokens of two elections cannot be compared; give"
-                        + " each its own resource, or " + Refusal.REMEDY,
+                        + " each its own resource, or, " + Refusal.REMEDY,
                 null);
     }
 

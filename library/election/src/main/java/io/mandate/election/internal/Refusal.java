@@ -9,8 +9,9 @@ package io.mandate.election.internal;
  */
 public record Refusal(String resource, long token, long largestToken, boolean lasting, Class<?> thrown) {
     /** What ends a refusal that lasts. */
-    public static final String REMEDY = "if the election has another store or name now, or its store was restored or"
-            + " emptied, move it with 'mandate move' or ElectionMove";
+    public static final String REMEDY =
+            "after a change of the election's store or name, or a restore, run 'mandate move'"
+                    + " or ElectionMove; if that was done, again with --above-token";
 
     /** More than frameworks wrap around an exception; bounds the search if causes form a ring. */
     private static final int CAUSES_MAX = 16;

@@ -41,8 +41,8 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
     }
 
     /** Whether a name is that of an election, or of a partition, a spread job or a lock below it. */
-    public static boolean isWithin(String name, String election) {
-        return name.equals(election) || name.startsWith(election + "/");
+    public static boolean isWithin(String inner, String outer) {
+        return inner.equals(outer) || inner.startsWith(outer + "/");
     }
 
     /** Whether this term may take a resource whose last write came from another election, with this token. */

@@ -11,8 +11,11 @@ import java.util.stream.Stream;
 
 /** Chooses the counter that a move begins: its tokens are above all that the election has had anywhere. Pure. */
 final class Counters {
-    /** For the terms that the old counter still issues: hours of a store's highest rate. */
-    private static final long GAP = 1L << 32;
+    /** For the terms that the old counter still issues. It is small, so that tokens stay near the clock. */
+    private static final long GAP = 1L << 20;
+
+    /** For the revisions of a busy store during a deployment that turns spreading on or off. */
+    private static final long LEAD = 1L << 24;
 
     /** Above the revisions of a restored Mandate. With the clock added, it stays below 2^53 for a century. */
     private static final long CLOCK_BASE = 5_000_000_000_000_000L;
@@ -30,6 +33,7 @@ final class Counters {
      * @param source the origins of the target again if the move has no source
      * @param largestToken of all that the two stores have shown
      * @param creation that of the key by which the move holds the target
+     * @param anySpread whether a job is spread in the target, before the move or after it
      * @param now covers the tokens that no store shows any more, as after a restore
      */
     static MoveRecord arrival(
@@ -38,6 +42,7 @@ final class Counters {
             Origins source,
             long largestToken,
             long creation,
+            boolean anySpread,
             Instant now,
             long random) {
         long clock = CLOCK_BASE
@@ -63,7 +68,7 @@ final class Counters {
         MoveRecord.Arrival arrival = new MoveRecord.Arrival(
                 Origins.newCounter(random),
                 large ? floor - creation : floor,
-                large ? GAP : GAP + creation,
+                anySpread ? LEAD + (large ? 0 : creation) : 0,
                 move.spread(),
                 formerElections);
         return new MoveRecord(

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -44,7 +45,7 @@ class TableOfPoolTest {
                 "property", pool -> pool.addDataSourceProperty("currentSchema", "by_property"));
         for (String way : List.of("schema", "sql", "property")) {
             try (HikariDataSource pool = Server.pool(url)) {
-                ways.get(way).accept(pool);
+                Objects.requireNonNull(ways.get(way)).accept(pool);
                 write(JdbcStore.on(pool, options("Kept_Table")), way);
 
                 assertThat(readAt(url, Fake.source(pool::getConnection), "Kept_Table"))

@@ -17,10 +17,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param createTables Whether to create the guards' two tables if they are missing.
  * @param schema Schema of the tables. Defaults to that of the connection.
  * @param lockTimeout How long a write waits for those before it, in whole seconds.
- * @param idleTransactionTimeout On PostgreSQL, after how long the database ends the guarded transaction of a paused
- *     leader, which blocks the next one.
+ * @param idleTransactionTimeout On PostgreSQL, after how long the database ends an idle guarded transaction.
  * @param retentionAge How long operations are remembered.
  * @param retentionCount How many operations of a resource are remembered at most.
+ * @param endStaleTransactions Whether a new leader ends the guarded transactions of its predecessors.
  */
 @ConfigurationProperties(prefix = "mandate.guard", ignoreUnknownFields = false)
 public record GuardProperties(
@@ -29,12 +29,14 @@ public record GuardProperties(
         @DefaultValue("10s") Duration lockTimeout,
         @Nullable Duration idleTransactionTimeout,
         @DefaultValue("7d") Duration retentionAge,
-        @DefaultValue("100000") int retentionCount) {
+        @DefaultValue("100000") int retentionCount,
+        @DefaultValue("true") boolean endStaleTransactions) {
     JdbcGuard guard(DataSource dataSource, String resource) {
         try {
             JdbcGuardBuilder builder = JdbcGuard.on(dataSource)
                     .resource(resource)
                     .lockTimeout(lockTimeout)
+                    .endStaleTransactions(endStaleTransactions)
                     .retention(retentionAge, retentionCount);
             Optional.ofNullable(schema).ifPresent(builder::schema);
             Optional.ofNullable(idleTransactionTimeout).ifPresent(builder::idleTransactionTimeout);
