@@ -8,6 +8,7 @@ import io.mandate.election.guard.NestedWrites;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -173,7 +174,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
 
     private Turn takeTurn(Term term, Deadline deadline) throws KafkaFailure {
         while (true) {
-            Turn turn = current.get();
+            Turn turn = Objects.requireNonNull(current.get());
             if (turn.lock.isHeldByCurrentThread()) {
                 throw new IllegalStateException("a write to " + resource
                         + " began within the work of another one: make all changes by its draft, or write after it");
@@ -237,7 +238,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
     @Override
     public void close() {
         closed = true;
-        endSessionIfUnused(current.get());
+        endSessionIfUnused(Objects.requireNonNull(current.get()));
     }
 
     private void endSessionIfUnused(Turn turn) {
