@@ -15,7 +15,7 @@ final class Counters {
     private static final long GAP = 1L << 20;
 
     /** For the revisions of a busy store during a deployment that turns spreading on or off. */
-    private static final long LEAD = 1L << 24;
+    private static final long LEAD = 1L << 22;
 
     /** Above the revisions of a restored Mandate. With the clock added, it stays below 2^53 for a century. */
     private static final long CLOCK_BASE = 5_000_000_000_000_000L;
@@ -33,7 +33,6 @@ final class Counters {
      * @param source the origins of the target again if the move has no source
      * @param largestToken of all that the two stores have shown
      * @param creation that of the key by which the move holds the target
-     * @param anySpread whether a job is spread in the target, before the move or after it
      * @param now covers the tokens that no store shows any more, as after a restore
      */
     static MoveRecord arrival(
@@ -42,7 +41,6 @@ final class Counters {
             Origins source,
             long largestToken,
             long creation,
-            boolean anySpread,
             Instant now,
             long random) {
         long clock = CLOCK_BASE
@@ -68,7 +66,7 @@ final class Counters {
         MoveRecord.Arrival arrival = new MoveRecord.Arrival(
                 Origins.newCounter(random),
                 large ? floor - creation : floor,
-                anySpread ? LEAD + (large ? 0 : creation) : 0,
+                large ? LEAD : LEAD + creation,
                 move.spread(),
                 formerElections);
         return new MoveRecord(

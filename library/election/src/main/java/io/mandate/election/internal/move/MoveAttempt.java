@@ -33,11 +33,6 @@ final class MoveAttempt {
         long largestToken() {
             return held.largestToken(jobs.values());
         }
-
-        boolean hasSpreadJob() {
-            return jobs.values().stream()
-                    .anyMatch(job -> job.holder().election().startsWith(held.name() + "/"));
-        }
     }
 
     private final MoveSettings move;
@@ -80,7 +75,6 @@ final class MoveAttempt {
                             from.orElse(to).origins(),
                             Math.max(to.largestToken(), from.orElse(to).largestToken()),
                             term.origin().creation(),
-                            move.spread() || to.hasSpreadJob(),
                             clocks.now().wallTime(),
                             random);
                     return from.map(side -> close(side, arrival.floor()).thenCompose(closed -> copy(side, to)))
