@@ -1,5 +1,6 @@
 package io.mandate.verify.fuzz;
 
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.file.FileDamagedException;
 import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.schedule.JobRecordText;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -59,6 +61,10 @@ final class RecordForms {
                 lenient("internal.history.TermHistoryText", "read", "2\thost-1\t2026-01-01T00:00:00Z\t-\tRESIGNED"),
                 lenient("partition.MemberRecord", "parse", "mandate-member-1\tweight=2\tzone=a\tlabel.url=b"),
                 lenient("partition.WorkloadSettings", "parse", "paused\npin\t3\thost-1\ndrain\thost-2"),
+                lenient(
+                        "internal.origin.MoveRecord",
+                        "parse",
+                        "mandate-move-1\nmove\tshop\t9\tb\nearlier\ta\narrival\t3\t9\t2\tspread\nformer\tstore"),
                 lenient("guard.http.Lineage", "parse", "abc.d-e_f"),
                 guardedFile(),
                 guardedObject());
@@ -95,11 +101,14 @@ final class RecordForms {
 
     private static Form guardedFile() throws Exception {
         String type = "election.guard.file.Revision";
-        Object operation = Hidden.constructor("election.guard.file.CompletedOperation", 3)
-                .call("invoice-1", "paid", Instant.EPOCH);
+        Object retention = Hidden.constructor("election.guard.file.CompletedOperation$Retention", 2)
+                .call(Duration.ofDays(400), 12);
+        Object operation = Hidden.constructor("election.guard.file.CompletedOperation", 4)
+                .call("invoice-1", "paid", Instant.EPOCH, retention);
         Object content =
                 Hidden.constructor("election.guard.file.FileContent", 1).call((Object) new byte[3]);
-        Object revision = Hidden.constructor(type, 5).call(3L, 40L, "billing", List.of(operation), content);
+        Object revision =
+                Hidden.constructor(type, 4).call(3L, new Fence("billing", 40, 77), List.of(operation), content);
         Hidden decode = Hidden.method(type, "decode", 3);
         return new Form(
                 "a guarded file",
