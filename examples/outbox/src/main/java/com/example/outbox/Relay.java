@@ -98,9 +98,7 @@ public final class Relay implements PartitionWork {
 
     /** Tokens are comparable only within a partition, so each is a resource of its own. */
     private JdbcGuard tableGuard(int partition) {
-        return JdbcGuard.on(database)
-                .resource("outbox-" + partition)
-                .build();
+        return JdbcGuard.on(database).resource("outbox-" + partition).build();
     }
 
     private KafkaGuard<String, String> kafkaGuard(int partition) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.autoconfigure.GuardProperties;
 import io.mandate.spring.boot.autoconfigure.MandateProperties;
+import io.mandate.spring.boot.autoconfigure.MoveProperties;
 import io.mandate.spring.boot.autoconfigure.StoreProperties;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -43,8 +44,12 @@ class NamesTest {
 
     @BeforeAll
     static void collectWhatExists() throws Exception {
-        for (Class<?> type :
-                List.of(MandateProperties.class, StoreProperties.class, GuardProperties.class, JobProperties.class)) {
+        for (Class<?> type : List.of(
+                MandateProperties.class,
+                StoreProperties.class,
+                GuardProperties.class,
+                JobProperties.class,
+                MoveProperties.class)) {
             addProperties(
                     MergedAnnotations.from(type)
                             .get(ConfigurationProperties.class)

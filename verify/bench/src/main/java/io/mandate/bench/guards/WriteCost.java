@@ -87,12 +87,12 @@ public final class WriteCost {
     }
 
     /** The drivers and the pool are those of this build. */
-    private String releasedClassPath() throws URISyntaxException {
+    private String releasedClassPath() throws URISyntaxException, SQLException {
         List<String> entries = new ArrayList<>();
         for (Class<?> shared : List.of(
                 TimedWriter.class,
                 HikariDataSource.class,
-                org.postgresql.Driver.class,
+                DriverManager.getDriver("jdbc:postgresql:any").getClass(),
                 org.mariadb.jdbc.Driver.class)) {
             entries.add(Path.of(shared.getProtectionDomain()
                             .getCodeSource()

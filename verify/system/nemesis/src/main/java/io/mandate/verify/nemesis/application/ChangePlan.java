@@ -10,12 +10,13 @@ package io.mandate.verify.nemesis.application;
 record ChangePlan(Change change, boolean onNode, boolean frozen, boolean upgradeMoves) {
     static ChangePlan of(long seed) {
         Change[] changes = Change.values();
-        Change change = changes[Math.floorMod(seed - 1, changes.length)];
+        int index = Math.floorMod(seed - 1, changes.length);
+        Change change = changes[index];
         long lap = Math.floorDiv(seed - 1, changes.length);
         boolean harder = Math.floorMod(lap, 2) == 1;
         boolean onNode = switch (change) {
             case TABLE_MOVED, TABLE_CHANGED_WITHOUT_MOVE, SYNCHRONOUS_FAILOVER -> false;
-            default -> Math.floorMod(change.ordinal() + lap + lap / 2, 2) == 1;
+            default -> Math.floorMod(index + lap + lap / 2, 2) == 1;
         };
         // A transaction of the release does not show its token, so no successor can end it.
         boolean upgrade = change == Change.BUILD_UPGRADED;
