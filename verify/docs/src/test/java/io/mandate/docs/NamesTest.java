@@ -13,6 +13,7 @@ import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -63,7 +64,7 @@ class NamesTest {
 
     private static void addProperties(String name, Type type) {
         DOTTED_NAMES.add(name);
-        if (type instanceof ParameterizedType map) {
+        if (type instanceof ParameterizedType map && map.getRawType().equals(Map.class)) {
             addProperties(name + ".NAME", map.getActualTypeArguments()[1]);
         } else if (type instanceof Class<?> group && group.isRecord()) {
             for (RecordComponent part : group.getRecordComponents()) {
