@@ -123,15 +123,24 @@ final class Instance {
             retire();
             return;
         }
-        election = configure(started, store)
-                .listener(new TermListener() {
-                    @Override
-                    public void began(Term term) {
-                        scene.count("terms");
-                    }
-                })
-                .join();
-        application.runOn(this, started, election);
+        try {
+            Election joined = configure(started, store)
+                    .listener(new TermListener() {
+                        @Override
+                        public void began(Term term) {
+                            scene.count("terms");
+                        }
+                    })
+                    .join();
+            if (livesIn(started)) {
+                election = joined;
+                application.runOn(this, started, joined);
+            }
+        } catch (IllegalStateException storeClosed) {
+            if (livesIn(started)) {
+                throw storeClosed;
+            }
+        }
     }
 
     /** Brings one of the usual faults upon this instance. */
