@@ -8,6 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.WrongElectionException;
+import io.mandate.election.internal.job.JobKeys;
+import io.mandate.election.internal.schedule.JobRecordText;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.testkit.SimulatedStore;
 import java.time.Duration;
@@ -140,6 +144,79 @@ class ElectionMoveTest {
         Term term = fleet.soon(below.lead()).term();
         assertThatThrownBy(() -> new Fence("shipping", 3).admit("parcels", term))
                 .isInstanceOf(WrongElectionException.class);
+    }
+
+    @Test
+    void anElectionBelowTheNameWhoseTermBeganBeforeTheMoveGetsItsResource() {
+        ledger.fence = new Fence("shop/reports", 7);
+        fleet.join(fleet.on(first, "early").name("store/reports"))
+                .schedule(SECONDLY)
+                .start(ledger::write);
+        fleet.runUntil(5);
+
+        fleet.soon(fleet.on(first, "mover")
+                .name("store")
+                .move("rename")
+                .formerName("shop")
+                .runAsync());
+        fleet.runUntil(10);
+
+        assertThat(ledger.slots()).contains(8L, 9L);
+    }
+
+    @Test
+    void anElectionBelowTheFormerNameGivesUpItsTermWhenAGuardRefusesIt() {
+        Election old = fleet.join(fleet.on(first, "old").name("shop/reports"));
+        old.schedule(SECONDLY).start(ledger::write);
+        fleet.runUntil(5);
+
+        fleet.soon(fleet.on(first, "mover")
+                .name("store")
+                .move("rename")
+                .formerName("shop")
+                .runAsync());
+        deploy(fleet.on(first, "new").name("store/reports"), false);
+        fleet.runUntil(10);
+
+        assertThat(old.health().refusal()).contains("move 'rename'");
+    }
+
+    @Test
+    void afterARenameTheSpreadJobGetsAResourceThatTheNewNameHasWrittenUnspread() {
+        fleet.soon(fleet.on(first, "mover")
+                .move("rename")
+                .formerName("store")
+                .spread(true)
+                .runAsync());
+        Election unspread = deploy(first, "unspread");
+        fleet.runUntil(5);
+
+        deploy(fleet.on(first, "spread"), true);
+        fleet.soon(unspread.closeAsync());
+
+        assertEachSlotOnceUntil(20);
+    }
+
+    @Test
+    void aMoveThatIsMadeAgainEndsTheTermOfASpreadJob() {
+        fleet.join("a")
+                .schedule(Schedule.fixedRate(Duration.ofSeconds(20)))
+                .name("bill")
+                .spread(true)
+                .start(ledger::write);
+        fleet.runUntil(5);
+        String key = new JobKeys("shop", "bill").record();
+        LeaseStore store = first.client(fleet.process("mover"));
+        Entry entry = fleet.soon(store.read(key).toCompletableFuture()).orElseThrow();
+        String freed = JobRecordText.write(JobRecordText.read(entry.value()).arrived());
+        fleet.soon(store.compareAndSet(key, entry.version(), freed, 0).toCompletableFuture());
+
+        fleet.soon(fleet.on(first, "mover").move("again").spread(true).runAsync());
+        fleet.runUntil(25);
+
+        assertThat(ledger.fence.token())
+                .as("the token of a term after the move")
+                .isGreaterThan(first.revision());
     }
 
     @ParameterizedTest

@@ -4,9 +4,12 @@ import static io.mandate.election.VirtualFleet.SECONDLY;
 import static io.mandate.election.VirtualFleet.START;
 import static io.mandate.election.VirtualFleet.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.SimulatedStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +49,28 @@ class RefusedLeaderTest {
         assertThat(ledger.writers()).containsExactly("old");
         assertThat(ledger.slots()).containsAll(seconds(1, 299));
         assertThat(stray.health().refusal()).contains("invoices", "mandate move");
+    }
+
+    @Test
+    void aStoreThatHasLostAResourceStaysRefusedAlsoIfItsCounterWasNamedAboveItsFirstTerm() {
+        LeaseStore store = fleet.store.client(fleet.process("other"));
+        CompletableFuture<Leadership> waiting = fleet.join("a").lead();
+        while (fleet.store.entries("shop/").isEmpty()) {
+            fleet.time.runUntil(fleet.time.nanos() + 1_000);
+        }
+        // As the first term of another election does, while this key waits.
+        for (String key : List.of("one", "two", "three")) {
+            store.compareAndSet(key, 0, "", 0);
+        }
+        store.compareAndSet("mandate/origin/counter", 0, "mandate-counter-1\t5\t1000", 0);
+        Leadership first = fleet.soon(waiting);
+        Fence ofOtherStore = new Fence("shop", first.term().token() + 1, TermOrigin.writer(6, 0));
+        fleet.soon(first.release());
+
+        Term later = fleet.soon(fleet.join("b").lead()).term();
+
+        assertThat(later.token()).isGreaterThan(ofOtherStore.token());
+        assertThatThrownBy(() -> ofOtherStore.admit("invoices", later)).isInstanceOf(StaleTokenException.class);
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.List;
  * @param writer the id of the counter, and below it {@value #TERM_BITS} random bits of the term; 0 for a term that is
  *     in no store
  * @param since no token of the counter is smaller
- * @param formerElections the names that the election had before its moves, or its own after a move in place
+ * @param formerElections the names that the election has had, its present one included; empty if it was never moved
  */
 public record TermOrigin(long creation, long writer, long since, List<String> formerElections) {
     /** Both parts of a writer have to fit into the version of a database's fence, which has no other room. */

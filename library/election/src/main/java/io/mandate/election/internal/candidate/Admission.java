@@ -1,6 +1,7 @@
 package io.mandate.election.internal.candidate;
 
 import io.mandate.election.ElectionMonitor;
+import io.mandate.election.TermEnd;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.candidacy.CandidacyEvent;
 import io.mandate.election.internal.loop.StoreLoop;
@@ -58,6 +59,20 @@ final class Admission {
                     refusals.movedAway(found.movedAway().get(), loop.random()));
         }
         return refusals.isUsed(found.token(own.creation())) ? new CandidacyEvent.HoldOff(0) : looked;
+    }
+
+    /**
+     * Ends a term that a guard has refused if its election was moved after it began. A move does not hold all elections
+     * below its name, and a resource that belongs to another election ends no term by itself.
+     */
+    void endIfMoved(HeldTerm refused) {
+        Origin ofTerm = origin;
+        loop.origins().recent().thenAccept(origins -> {
+            Origin now = origins.of(options.name());
+            if (now.offset() != ofTerm.offset() || now.movedAway().isPresent()) {
+                refused.endHere(TermEnd.SUPERSEDED);
+            }
+        });
     }
 
     /** Returns the token of the term that begins now. */

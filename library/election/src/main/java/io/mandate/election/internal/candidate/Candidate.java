@@ -251,6 +251,7 @@ public final class Candidate implements LeaseListener {
                     workers,
                     reports,
                     refusals,
+                    refused -> loop.scheduler().execute(() -> termRefused(refused)),
                     why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(creation, why))));
             term = begun;
             working = begun;
@@ -340,6 +341,12 @@ public final class Candidate implements LeaseListener {
         @Override
         public void wakeAt(CandidacyEffect.WakeAt effect) {
             driver.wakeAt(effect.when());
+        }
+    }
+
+    private void termRefused(HeldTerm refused) {
+        if (refused == term && !refused.isOver()) {
+            admission.endIfMoved(refused);
         }
     }
 

@@ -33,6 +33,7 @@ public final class HeldTerm implements TermState {
     private final UserCodeExecutor workers;
     private final TermReports reports;
     private final Refusals refusals;
+    private final Consumer<HeldTerm> refusedHere;
     private final Consumer<TermEnd> overHere;
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
@@ -44,7 +45,10 @@ public final class HeldTerm implements TermState {
     private final Term term;
     private volatile @Nullable Refusal refusal;
 
-    /** @param overHere called when a check of the clocks, or a guard, ended the term before the loop did */
+    /**
+     * @param refusedHere called when a guard has refused a write
+     * @param overHere called when a check of the clocks, or a guard, ended the term before the loop did
+     */
     HeldTerm(
             ElectionOptions options,
             long token,
@@ -54,6 +58,7 @@ public final class HeldTerm implements TermState {
             UserCodeExecutor workers,
             TermReports reports,
             Refusals refusals,
+            Consumer<HeldTerm> refusedHere,
             Consumer<TermEnd> overHere) {
         this.reports = reports;
         this.election = options.name();
@@ -64,6 +69,7 @@ public final class HeldTerm implements TermState {
         this.lease = lease;
         this.clocks = clocks;
         this.workers = workers;
+        this.refusedHere = refusedHere;
         this.overHere = overHere;
         this.term = TermAccess.of(this);
     }
@@ -152,6 +158,7 @@ public final class HeldTerm implements TermState {
     public void refused(Refusal why) {
         refusal = why;
         refusals.refused(why);
+        refusedHere.accept(this);
     }
 
     /** The last refusal of a write of this term by a guard. */

@@ -15,6 +15,8 @@ import java.util.Optional;
 public record JobKeys(String election, String name) {
     public static final int NAME_BYTES_MAX = 128;
 
+    private static final String SPREAD = "/jobs/";
+
     public JobKeys {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > NAME_BYTES_MAX) {
@@ -35,6 +37,16 @@ public record JobKeys(String election, String name) {
     /** The key of the job's record. It has a directory of its own, because some stores write a directory as a whole. */
     public String record() {
         return TermHistory.PREFIX + election + "/job/=" + name + "/state";
+    }
+
+    /** The election that the job has to itself if it is spread. */
+    public String spreadElection() {
+        return election + SPREAD + name;
+    }
+
+    /** Whether an election is one that a job of this name has to itself, under any name of the application's. */
+    public static boolean isSpread(String election, String job) {
+        return election.endsWith(SPREAD + job);
     }
 
     /** An empty key that lists the job. An operator writes it again to tell the leader of a change. */

@@ -70,7 +70,7 @@ public final class Schedules {
 
     /** Starts a schedule in an election of its own, so that it may run on another instance than the other jobs. */
     private ScheduleDriver startSpread(ScheduleSettings settings, ScheduledWork work) {
-        String name = electionName() + "/jobs/" + settings.name();
+        String name = settings.keys().spreadElection();
         ElectionDriver own = election.openForJob(name, rendezvousWeight(name));
         spread.add(own);
         WorkThreads threads = election.candidate().threads();

@@ -56,7 +56,7 @@ final class Counters {
         long floor = Math.max(clock, known + GAP);
         boolean large = creation >= LARGE_CREATION;
         List<String> formerElections = Stream.of(
-                        Stream.of(move.formerName()),
+                        Stream.of(move.formerName(), move.election()),
                         source.of(move.formerName()).formerElections().stream(),
                         target.of(move.election()).formerElections().stream())
                 .flatMap(names -> names)

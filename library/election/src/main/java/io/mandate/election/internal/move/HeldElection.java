@@ -1,6 +1,5 @@
 package io.mandate.election.internal.move;
 
-import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.candidate.ElectionSettings;
 import io.mandate.election.internal.candidate.HeldTerm;
 import io.mandate.election.internal.job.JobAdmin;
@@ -67,10 +66,10 @@ final class HeldElection {
 
     /** Waits for the elections of the spread jobs too, and then returns the jobs by their names. */
     CompletionStage<Map<String, JobRecord>> holdJobs() {
-        return jobs().thenCompose(jobs -> CompletableFuture.allOf(jobs.values().stream()
-                        .map(job -> job.holder().election())
-                        .filter(election -> TermOrigin.isWithin(election, name()))
-                        .map(election -> turn(election).term())
+        return jobs().thenCompose(jobs -> CompletableFuture.allOf(jobs.entrySet().stream()
+                        .filter(job -> JobKeys.isSpread(job.getValue().holder().election(), job.getKey()))
+                        .map(job -> turn(new JobKeys(name(), job.getKey()).spreadElection())
+                                .term())
                         .toArray(CompletableFuture<?>[]::new)))
                 .thenCompose(held -> jobs());
     }

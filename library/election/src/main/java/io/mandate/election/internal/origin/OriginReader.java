@@ -3,6 +3,7 @@ package io.mandate.election.internal.origin;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +71,11 @@ public final class OriginReader {
         return notOlderThan(0, false).thenApply(read -> read.orElseGet(this::known));
     }
 
+    /** As {@link #forReader}, for a caller that may ask thousands of times in a second. */
+    public CompletionStage<Origins> recent() {
+        return notOlderThan(RECENT_NANOS, false).thenApply(read -> read.orElseGet(this::known));
+    }
+
     private synchronized Origins known() {
         return known;
     }
@@ -128,17 +134,35 @@ public final class OriginReader {
         return Optional.of(known);
     }
 
-    private CompletionStage<Optional<Origins>> withCounter(Origins read, long token, long random) {
+    /**
+     * Makes the store's counter begin at or below this creation. Another election's first term may have named it while
+     * this key was waiting, and a guard relies on a counter's first token.
+     */
+    private CompletionStage<Optional<Origins>> withCounter(Origins read, long creation, long random) {
         synchronized (this) {
-            if (read.counter() != 0 || failures >= TRIES_MAX || failedCreations >= TRIES_MAX) {
+            if (read.covers(creation) || failures >= TRIES_MAX || failedCreations >= TRIES_MAX) {
                 return CompletableFuture.completedFuture(Optional.of(read));
             }
         }
-        return store.compareAndSet(Origins.COUNTER_KEY, 0, Origins.counterText(random, token), 0)
-                .handle((result, failure) -> created(read, result, failure));
+        return writeCounter(read, Origins.newCounter(random), creation, 0).handle(this::written);
     }
 
-    private synchronized Optional<Origins> created(Origins read, CasResult result, @Nullable Throwable failure) {
+    /** Each refusal shows the counter with a smaller first token than before, so the tries come to an end. */
+    private CompletionStage<Origins> writeCounter(Origins read, int counter, long creation, long version) {
+        return store.compareAndSet(Origins.COUNTER_KEY, version, Origins.counterText(counter, creation), 0)
+                .thenCompose(result -> {
+                    if (result instanceof CasResult.Written written) {
+                        return CompletableFuture.completedFuture(read.withCounter(written.entry()));
+                    }
+                    Entry present = result instanceof CasResult.Refused refused ? refused.present() : null;
+                    Origins found = present == null ? read : read.withCounter(present);
+                    return present == null || found.counter() == 0 || found.covers(creation)
+                            ? CompletableFuture.completedFuture(found)
+                            : writeCounter(read, found.counter(), creation, present.version());
+                });
+    }
+
+    private synchronized Optional<Origins> written(Origins named, @Nullable Throwable failure) {
         if (failure != null) {
             if (++failedCreations == TRIES_MAX) {
                 warn(failure);
@@ -146,12 +170,6 @@ public final class OriginReader {
             return Optional.empty();
         }
         failedCreations = 0;
-        Origins named = read;
-        if (result instanceof CasResult.Written written) {
-            named = read.withCounter(written.entry());
-        } else if (result instanceof CasResult.Refused refused && refused.present() != null) {
-            named = read.withCounter(refused.present());
-        }
         known = new Origins(named.counter(), named.since(), known.moves());
         return Optional.of(named);
     }

@@ -64,8 +64,13 @@ public record Origins(int counter, long since, List<MoveRecord> moves) {
         return 1 + Math.floorMod(random, TermOrigin.COUNTER_MAX);
     }
 
-    static String counterText(long random, long firstToken) {
-        return COUNTER_FORMAT + "\t" + newCounter(random) + "\t" + firstToken;
+    static String counterText(int counter, long firstToken) {
+        return COUNTER_FORMAT + "\t" + counter + "\t" + firstToken;
+    }
+
+    /** Whether the store's counter has an id, and begins at or below this token. */
+    boolean covers(long token) {
+        return counter != 0 && since <= token;
     }
 
     /** Some stores count for each directory. The key's own creation is then below the tokens of all elections. */

@@ -100,10 +100,13 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         }
     }
 
-    /** The job after a move: no term has it, and a slot that waits to be repeated is due at once. */
+    /**
+     * The job after a move: no term has it, and a slot that waits to be repeated is due at once. It keeps the name of
+     * its election, which a move that was cut off has to hold again.
+     */
     public JobRecord arrived() {
         Optional<Repeat> due = progress.repeat.map(it -> new Repeat(it.slot, it.attempt, it.slot, it.until));
-        return heldBy("", 0).with(progress.withRepeat(due));
+        return heldBy(holder.election, 0).with(progress.withRepeat(due));
     }
 
     /** The job in the hands of another term. */
