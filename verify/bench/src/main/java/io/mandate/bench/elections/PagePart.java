@@ -98,7 +98,7 @@ final class PagePart {
             case "zookeeper" -> leaderless(StoreKind.ZOOKEEPER, Library.CURATOR);
             case "kubernetes" -> leaderless(StoreKind.KUBERNETES, Library.FABRIC8);
             case "etcd" -> leaderless(StoreKind.ETCD, Library.JETCD);
-            case "first-write" -> FirstGuardedWrite.measure(findings, smoke ? 4 : 20, smoke ? 1 : 4, directory);
+            case "first-write" -> FirstGuardedWrite.measure(findings, 8, smoke ? 1 : 10, directory);
             case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 40, directory);
             case "run" -> {
                 for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {

@@ -59,7 +59,7 @@ public final class FirstGuardedWrite {
                 // The order and the pauses are random, so the faults come at any phase of the renewals.
                 Collections.shuffle(all);
                 for (Succession election : all) {
-                    pause(100, 500);
+                    pause(500, 1_000);
                     election.fault();
                 }
                 for (Succession election : all) {

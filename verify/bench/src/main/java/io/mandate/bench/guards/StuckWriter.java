@@ -1,5 +1,6 @@
 package io.mandate.bench.guards;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.Election;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
@@ -10,7 +11,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * A candidate that commits one guarded write in each term, and then stays inside a second one. It prints each step with
@@ -18,7 +18,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 final class StuckWriter {
     /** The default. */
-    static final Duration TTL = Duration.ofSeconds(10);
+    static final Duration TTL = Duration.ofSeconds(5);
 
     private final String name;
     private final JdbcGuard guard;
@@ -30,13 +30,14 @@ final class StuckWriter {
 
     /** The arguments are the URL of PostgreSQL, and the name of the election, the resource and the row. */
     public static void main(String[] arguments) throws Exception {
-        PGSimpleDataSource database = new PGSimpleDataSource();
-        database.setUrl(arguments[0]);
+        HikariDataSource database = new HikariDataSource();
+        database.setJdbcUrl(arguments[0]);
+        database.setMaximumPoolSize(2);
         JdbcGuard guard = JdbcGuard.on(database).resource(arguments[1]).build();
         guard.createTables();
-        try (LeaseStore store = Stores.open(arguments[0]);
-                Election election =
-                        Election.on(store).name(arguments[1]).ttl(TTL).join()) {
+        try (database;
+                LeaseStore store = Stores.open(arguments[0]);
+                Election election = Election.on(store).name(arguments[1]).join()) {
             report("joined");
             election.runWhileLeading(new StuckWriter(arguments[1], guard)::lead);
         }
