@@ -76,17 +76,15 @@ final class RestorableStore {
         return new Backup(present.entries(""), present.leases(), present.revision());
     }
 
-    /** Writes a backup into a new store, revision by revision, and connects the clients to that. No time passes. */
+    /**
+     * Writes a backup into a new store, revision by revision, and connects the clients to that. Time passes only if a
+     * process is paused within a task of this instant.
+     */
     void goBackTo(Backup backup) {
         SimulatedStore next = new SimulatedStore(time, random.nextLong());
         next.faults(StoreFaults.NONE.withLatency(0));
         LeaseStore client = next.client(new VirtualScheduler(time, "restore"));
-        long leases = connections.stream()
-                .mapToLong(Reconnection::lastLease)
-                .reduce(backup.leases().stream().reduce(0L, Math::max), Math::max);
-        for (long lease = 1; lease <= leases; lease++) {
-            await(client.grant(ttl.toMillis()));
-        }
+        long leases = grantUsedIds(client, 0, backup.leases().stream().reduce(0L, Math::max));
         Map<Long, Entry> writes = new TreeMap<>();
         for (Entry entry : backup.entries()) {
             if (!entry.key().equals(OTHER_KEY)) {
@@ -99,6 +97,7 @@ final class RestorableStore {
             long expected = revision == entry.creation() ? 0 : entry.creation();
             await(client.compareAndSet(entry.key(), expected, entry.value(), entry.leaseId()));
         });
+        leases = grantUsedIds(client, leases, 0);
         for (long lease = 1; lease <= leases; lease++) {
             if (!backup.leases().contains(lease)) {
                 next.operatorRevokes(lease);
@@ -109,6 +108,16 @@ final class RestorableStore {
         present = next;
         epoch++;
         connections.forEach(connection -> connection.turnTo(next));
+    }
+
+    /** Takes the ids of all leases that clients have got, also meanwhile, and returns the last one. */
+    private long grantUsedIds(LeaseStore client, long granted, long atLeast) {
+        long last = granted;
+        while (last < connections.stream().mapToLong(Reconnection::lastLease).reduce(atLeast, Math::max)) {
+            await(client.grant(ttl.toMillis()));
+            last++;
+        }
+        return last;
     }
 
     private void await(CompletionStage<?> answer) {
