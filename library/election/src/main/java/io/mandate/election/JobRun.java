@@ -29,13 +29,16 @@ public record JobRun(
     public enum Result {
         /** Its end is not recorded yet. If its leader has died, the next one records it as cut off. */
         RUNNING,
-        /** The work returned. */
+        /** The work returned, also if it has ignored an interruption. */
         SUCCEEDED,
         /** The work threw. */
         FAILED,
         /** The work was interrupted at its {@linkplain ScheduleBuilder#timeLimit time limit}. */
         TIMED_OUT,
-        /** The term ended before the end of the run was recorded. The work may have done all, a part or nothing. */
+        /**
+         * The term ended before the end of the run was recorded, or the work was interrupted at the drain timeout. It
+         * may have done all, a part or nothing.
+         */
         CUT_OFF
     }
 

@@ -91,8 +91,9 @@ public final class ScheduleBuilder {
     }
 
     /**
-     * How long one run may take, 1 ms to ten years; by default without a limit. Then its thread is interrupted, and it
-     * counts as failed. The term goes on, and the next run waits until this one has returned.
+     * How long one run may take, 1 ms to ten years; by default without a limit. Then its thread is interrupted. If that
+     * ends the work, the run counts as failed; work that goes on and returns has succeeded. The term goes on, and the
+     * next run waits until this one has returned.
      */
     public ScheduleBuilder timeLimit(Duration limit) {
         this.timeLimit = Optional.of(Objects.requireNonNull(limit, "timeLimit"));
@@ -151,6 +152,15 @@ public final class ScheduleBuilder {
      * @throws IllegalStateException if the election is closed, has a schedule of this name or campaigns for other work
      */
     public LeaderSchedule start(ScheduledWork work) {
+        Objects.requireNonNull(work, "work");
+        return startRuns(run -> work.run(run.term(), run.slot()));
+    }
+
+    /**
+     * Starts the schedule as {@link #start} does, for work that writes through a guard: its {@link Run} has the term
+     * and an operation id.
+     */
+    public LeaderSchedule startRuns(RunWork work) {
         Objects.requireNonNull(work, "work");
         JobPolicy policy = new JobPolicy(
                 schedule, missedRuns, failedRuns, clockTolerance, lateTolerance, attemptsMax, initialDelay.isPresent());

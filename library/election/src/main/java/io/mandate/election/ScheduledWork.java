@@ -6,10 +6,8 @@ import java.time.Instant;
 @FunctionalInterface
 public interface ScheduledWork {
     /**
-     * Does the work of one slot, on a thread of its own, which is interrupted when the term is over or its time limit
-     * has passed. The work of a slot may run a second time, with {@link MissedRuns#CATCH_UP} or
-     * {@link MissedRuns#LATEST} after its leader died, and with {@link FailedRuns#RETRY}: use {@code slot} as the
-     * operation id at a guard, so that the second run changes nothing.
+     * Does the work of one slot, as {@link RunWork#run} does. For an operation id, use that form: the slot alone would
+     * also be the id of every other job with that slot.
      *
      * @param slot when this run was due, or was {@linkplain Jobs#runNow requested}
      * @throws Exception logged, and handled by the policy for failed runs; ends neither the term nor the schedule

@@ -226,7 +226,7 @@ class ArchitectureTest {
             .whereLayer("session")
             .mayOnlyAccessLayers("time", "retry", "values")
             .whereLayer("schedule")
-            .mayOnlyAccessLayers("values")
+            .mayOnlyAccessLayers("cron", "values")
             .whereLayer("membership")
             .mayOnlyAccessLayers("plan", "time", "retry")
             .whereLayer("plan")

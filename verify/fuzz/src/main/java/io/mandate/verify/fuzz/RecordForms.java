@@ -32,6 +32,8 @@ final class RecordForms {
             mandate-job-1
             holder\tshop\t12\tevery PT1S
             control\tpaused\t-\t2026-01-01T00:00:00Z
+            pauses\t2026-01-01T00:00:01Z\t2026-01-01T00:00:02Z\t2026-01-01T00:00:03Z\t-
+            stretches\tcron 0 3 * * * Z\t2026-01-01T00:00:01Z\tnone\t2026-01-01T00:00:02Z
             progress\t2026-01-01T00:00:00Z\t2026-01-01T00:00:01.5Z\t-
             repeat\t2026-01-01T00:00:00Z\t2\t2026-01-01T00:00:02Z\t-
             last\t2026-01-01T00:00:00Z\tscheduled\t1\thost-1\t2026-01-01T00:00:00Z\t-\tCUT_OFF\tno route

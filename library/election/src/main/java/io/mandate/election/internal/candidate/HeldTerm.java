@@ -10,6 +10,7 @@ import io.mandate.election.internal.TermState;
 import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.work.InterruptibleRun;
 import io.mandate.election.internal.work.UserCodeExecutor;
 import java.time.Duration;
 import java.time.Instant;
@@ -152,6 +153,7 @@ public final class HeldTerm implements TermState {
     @Override
     public void admitted(String resource) {
         refusals.admitted(resource);
+        InterruptibleRun.guardedWriteBegins();
     }
 
     @Override

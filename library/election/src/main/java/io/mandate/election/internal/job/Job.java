@@ -1,7 +1,7 @@
 package io.mandate.election.internal.job;
 
+import io.mandate.election.RunWork;
 import io.mandate.election.ScheduleHealth;
-import io.mandate.election.ScheduledWork;
 import io.mandate.election.internal.schedule.JobRules;
 import java.time.Instant;
 import java.util.Objects;
@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 record Job(
         ScheduleSettings settings,
-        ScheduledWork work,
+        RunWork work,
         JobRules rules,
         JobReports reports,
         JobRecords records,

@@ -2,8 +2,8 @@ package io.mandate.election.internal.job;
 
 import io.mandate.election.JobStatus;
 import io.mandate.election.internal.queue.Names;
+import io.mandate.election.internal.schedule.Control;
 import io.mandate.election.internal.schedule.JobRecord;
-import io.mandate.election.internal.schedule.JobRecord.Control;
 import io.mandate.election.internal.schedule.JobRecordText;
 import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.store.CasResult;
@@ -116,7 +116,7 @@ public final class JobAdmin {
     }
 
     public CompletableFuture<JobStatus> pause(String job) {
-        return change(keys(job), Control::pause);
+        return change(keys(job), control -> control.pause(clock.get()));
     }
 
     public CompletableFuture<JobStatus> resume(String job) {

@@ -1,6 +1,6 @@
 package io.mandate.election.internal.job;
 
-import io.mandate.election.ScheduledWork;
+import io.mandate.election.RunWork;
 import io.mandate.election.TermAction;
 import io.mandate.election.internal.candidate.Campaign;
 import io.mandate.election.internal.candidate.Candidate;
@@ -60,7 +60,7 @@ final class JobCampaign {
      *
      * @param stopped called before the schedule counts as closed
      */
-    ScheduleDriver start(ScheduleSettings settings, ScheduledWork work, Runnable stopped) {
+    ScheduleDriver start(ScheduleSettings settings, RunWork work, Runnable stopped) {
         ScheduleDriver started = new ScheduleDriver(
                 election,
                 handOver,

@@ -152,7 +152,11 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         now = scheduler.now().wallTime();
         records.slot().ifPresent(claim -> logIfAhead(claim.slot()));
         ownRun.lostFrom(records.slot()).ifPresent(own -> reports.recordWentBack(own.slot(), records.slot()));
-        JobRecord taken = rules.taken(records.current(now), term.election(), term.token());
+        JobRecord found = records.current(now);
+        JobRecord taken = rules.taken(found, term.election(), term.token(), now);
+        if (rules.changesSchedule(found)) {
+            reports.scheduleChanged(found.holder().schedule(), taken.holder().schedule(), now);
+        }
         ownRun.decided(taken);
         records.write(taken, written -> {
             if (written) {
@@ -287,22 +291,38 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
 
     @Override
     public void returned(JobRun run, @Nullable Throwable thrown) {
-        boolean done = thrown == null && work != null && work.hasBegun();
+        boolean done = thrown == null && run.result() != JobRun.Result.CUT_OFF && work != null && work.hasBegun();
         work = null;
+        boolean cutOff = term.isOver() || run.result() == JobRun.Result.CUT_OFF;
+        if (cutOff && !done && !run.requested() && job.settings().policy().missedRuns() == MissedRuns.CATCH_UP) {
+            ownRun.undone();
+        }
         if (term.isOver()) {
-            if (!done && !run.requested() && job.settings().policy().missedRuns() == MissedRuns.CATCH_UP) {
-                ownRun.undone();
-            }
-            reports.returnedLate(run);
+            reports.returnedUncounted(run, "its term is over");
             term.refusal().filter(last -> thrown != null).ifPresent(refusal -> cutOffBy(refusal, run));
             retired.run();
-            return;
+        } else if (cutOff) {
+            recordDrained(run);
+        } else {
+            Optional<Refusal> refusal = term.refusal().filter(last -> thrown != null && last.isKindOf(thrown));
+            JobRun ended = refusal.map(by -> JobRules.ended(run, run.ended(), run.result(), by.text()))
+                    .orElse(run);
+            reports.returned(ended, thrown);
+            record(ended, refusal.isPresent());
         }
-        Optional<Refusal> refusal = term.refusal().filter(last -> thrown != null && last.isKindOf(thrown));
-        JobRun ended = refusal.map(by -> JobRules.ended(run, run.ended(), run.result(), by.text()))
-                .orElse(run);
-        reports.returned(ended, thrown);
-        record(ended, refusal.isPresent());
+    }
+
+    /** The slot record keeps the claim without an end, as after a crash. */
+    private void recordDrained(JobRun run) {
+        reports.returnedUncounted(run, run.failure());
+        Instant end = scheduler.now().wallTime();
+        report(rules.drained(stored(), run, end));
+        enter(Stage.RECORDING, "the store, to record that the run of " + run.slot() + " was cut off");
+        update(
+                record -> record.progress().running().isEmpty()
+                        ? record
+                        : rules.drained(record, run, end).changed(),
+                this::step);
     }
 
     /** The next leader would count the run too, but does not know why it was cut off. */
@@ -436,10 +456,10 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         return records.retryAt().isEmpty();
     }
 
-    /** @param why for the log, if the work does not return */
-    void interrupt(String why) {
+    /** Interrupts the work, if it runs. */
+    void drainOverdue() {
         if (work != null) {
-            work.interrupt(why);
+            work.drainOverdue();
         }
     }
 

@@ -114,6 +114,15 @@ public final class JobReports {
         LOG.info("schedule-not-started {} waits-for=\"{}\"", fields, LogText.escaped(waitsFor));
     }
 
+    void scheduleChanged(String from, String to, Instant since) {
+        LOG.info(
+                "schedule-changed {} from=\"{}\" to=\"{}\" since={}",
+                fields,
+                LogText.escaped(from),
+                LogText.escaped(to),
+                since);
+    }
+
     void asksForTurn(Instant due, Moment now) {
         if (turns.allows(now)) {
             LOG.warn(
@@ -154,9 +163,9 @@ public final class JobReports {
         monitors.accept(monitor -> monitor.runEnded(job, run));
     }
 
-    /** The work has returned after its term. The next leader counts it. */
-    public void returnedLate(JobRun run) {
-        LOG.warn("scheduled-run-cut-off {} slot={} cause=\"its term is over\"", fields, run.slot());
+    /** The work has returned after its term, or because it was interrupted for a hand-over. */
+    public void returnedUncounted(JobRun run, String cause) {
+        LOG.warn("scheduled-run-cut-off {} slot={} cause=\"{}\"", fields, run.slot(), cause);
     }
 
     /** A guard has ended the term of the last run here. */

@@ -1,8 +1,8 @@
 package io.mandate.election.internal.job;
 
+import io.mandate.election.RunWork;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.ScheduleHealth.State;
-import io.mandate.election.ScheduledWork;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.candidate.HeldTerm;
 import io.mandate.election.internal.handover.HandOverEvent;
@@ -54,7 +54,7 @@ public final class ScheduleDriver {
             ElectionDriver election,
             HandOverDriver handOver,
             ScheduleSettings settings,
-            ScheduledWork work,
+            RunWork work,
             Callbacks callbacks) {
         StoreLoop loop = election.loop();
         this.election = election;
@@ -250,7 +250,7 @@ public final class ScheduleDriver {
     /** Interrupts the work, or gives up claiming or recording a run: the next leader then counts it as cut off. */
     void drainOverdue() {
         if (leader != null && leader.isAtWork()) {
-            leader.interrupt("the drain timeout has passed");
+            leader.drainOverdue();
         } else if (hasRun()) {
             endRole();
             // To the other candidates the run seems to be under way for as long as this term lasts.

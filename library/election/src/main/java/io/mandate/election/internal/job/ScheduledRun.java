@@ -1,6 +1,7 @@
 package io.mandate.election.internal.job;
 
 import io.mandate.election.JobRun;
+import io.mandate.election.Run;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.candidate.HeldTerm;
 import io.mandate.election.internal.schedule.JobRules;
@@ -9,14 +10,19 @@ import io.mandate.election.internal.work.InterruptibleRun;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 
 /** One run of a job's work on a worker thread, with its time limit. It may outlast its term. Runs on the loop. */
 final class ScheduledRun {
     /** Work that heeds its interruption has returned by then. */
     private static final long STUCK_NANOS = 1_000_000_000;
+
+    private static final String DRAINED = "the drain timeout has passed";
 
     private final Job job;
     private final JobRun run;
@@ -28,6 +34,7 @@ final class ScheduledRun {
     private volatile boolean begun;
     private boolean interrupted;
     private boolean timedOut;
+    private boolean drained;
     private boolean stuck;
 
     /** Learns what becomes of a run, on the loop. */
@@ -52,10 +59,23 @@ final class ScheduledRun {
                     // The executor may have been slow.
                     if (!term.isOver()) {
                         begun = true;
-                        job.work().run(term.term(), run.slot());
+                        call(new Run(term.term(), job.name(), run.slot(), run.attempt(), run.requested()));
                     }
                 },
                 thrown -> loop.execute(() -> returned(thrown)));
+    }
+
+    /** Runs on the worker. */
+    private void call(Run shown) throws Exception {
+        Map<String, String> before = MDC.getCopyOfContextMap();
+        MDC.put("mandate.job", shown.job());
+        MDC.put("mandate.slot", shown.slot().toString());
+        MDC.put("mandate.token", Long.toString(shown.term().token()));
+        try {
+            job.work().run(shown);
+        } finally {
+            MDC.setContextMap(Objects.requireNonNullElse(before, Map.of()));
+        }
     }
 
     void start() {
@@ -92,6 +112,12 @@ final class ScheduledRun {
         return stuck;
     }
 
+    /** Interrupts the work because the candidate has to hand over. */
+    void drainOverdue() {
+        drained = true;
+        interrupt(DRAINED);
+    }
+
     /** @param why for the log, if the work does not return */
     void interrupt(String why) {
         thread.interrupt();
@@ -105,13 +131,17 @@ final class ScheduledRun {
         }
     }
 
+    /** An interruption decides the result only if it has ended the work. JDBC, for one, ignores it and commits. */
     private void returned(@Nullable Throwable thrown) {
         timers.forEach(Scheduler.Timer::cancel);
         Optional<Instant> now = Optional.of(scheduler.now().wallTime());
+        boolean stopped = thrown != null || (!stuck && thread.hasHeededInterruption());
         JobRun ended;
-        if (timedOut) {
+        if (timedOut && stopped) {
             String failure = "interrupted after " + job.settings().timeLimit().orElseThrow();
             ended = JobRules.ended(run, now, JobRun.Result.TIMED_OUT, failure);
+        } else if (drained && stopped) {
+            ended = JobRules.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
         } else if (thrown == null) {
             ended = JobRules.ended(run, now, JobRun.Result.SUCCEEDED, "");
         } else {

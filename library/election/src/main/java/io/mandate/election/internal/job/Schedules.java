@@ -1,6 +1,6 @@
 package io.mandate.election.internal.job;
 
-import io.mandate.election.ScheduledWork;
+import io.mandate.election.RunWork;
 import io.mandate.election.TermAction;
 import io.mandate.election.internal.candidacy.CandidacyOptions;
 import io.mandate.election.internal.candidate.ElectionDriver;
@@ -59,7 +59,7 @@ public final class Schedules {
      *
      * @throws IllegalStateException if the candidate is closed, campaigns for other work, or has no room for the name
      */
-    public synchronized ScheduleDriver start(ScheduleSettings settings, ScheduledWork work) {
+    public synchronized ScheduleDriver start(ScheduleSettings settings, RunWork work) {
         String name = settings.name();
         requireRoomFor(name);
         ScheduleDriver started =
@@ -69,16 +69,16 @@ public final class Schedules {
     }
 
     /** Starts a schedule in an election of its own, so that it may run on another instance than the other jobs. */
-    private ScheduleDriver startSpread(ScheduleSettings settings, ScheduledWork work) {
+    private ScheduleDriver startSpread(ScheduleSettings settings, RunWork work) {
         String name = settings.keys().spreadElection();
         ElectionDriver own = election.openForJob(name, rendezvousWeight(name));
         spread.add(own);
         WorkThreads threads = election.candidate().threads();
-        ScheduledWork knownHere = (term, slot) -> {
+        RunWork knownHere = run -> {
             // Closing this candidate waits for that work too, so the work must not wait for the closing.
             threads.entered();
             try {
-                work.run(term, slot);
+                work.run(run);
             } finally {
                 threads.left();
             }
@@ -88,7 +88,7 @@ public final class Schedules {
         return started;
     }
 
-    private synchronized ScheduleDriver startAlone(ScheduleSettings settings, ScheduledWork work, Runnable stopped) {
+    private synchronized ScheduleDriver startAlone(ScheduleSettings settings, RunWork work, Runnable stopped) {
         election.requireOpen();
         return campaign().start(settings, work, stopped);
     }

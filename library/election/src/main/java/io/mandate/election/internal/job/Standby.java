@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches a job from a candidate that has it and does not lead. If the job is overdue and the leader does nothing about
- * it, the candidate asks for a turn. While nothing is overdue, that costs two reads after each slot, at most every five
- * seconds and at least every minute. Runs on the loop.
+ * it, the candidate asks for a turn. It also does if its schedule is not the one in force, and no leader has the job.
+ * While nothing is overdue, that costs two reads after each slot, at most every five seconds and at least every minute.
+ * Runs on the loop.
  */
 final class Standby {
     /** A leader that has the job claims a slot sooner, also right after it was elected. */
@@ -87,13 +88,18 @@ final class Standby {
         Optional<Instant> due = rules.dueAt(job, now);
         Duration left = due.map(at -> Duration.between(now, at).plus(GRACE)).orElse(LOOK_MAX);
         if (left.isNegative() || left.isZero()) {
-            findLeaders(job, due.orElseThrow());
+            findLeaders(job, due);
+        } else if (due.isPresent() && rules.changesSchedule(job)) {
+            findLeaders(job, Optional.empty());
         } else {
             attended(Collections.min(List.of(LOOK_MAX, advanced ? Collections.max(List.of(left, BUSY_LOOK)) : left)));
         }
     }
 
-    private void findLeaders(JobRecord job, Instant due) {
+    /**
+     * @param due empty if no slot is overdue, and the job only waits for a leader to adopt this candidate's schedule
+     */
+    private void findLeaders(JobRecord job, Optional<Instant> due) {
         JobRecord.Holder holder = job.holder();
         records.leaderOf(election, leader -> {
             if (holder.token() == 0 || holder.election().equals(election)) {
@@ -105,12 +111,12 @@ final class Standby {
     }
 
     /** @param held whether the term that has taken the job still leads */
-    private void judge(JobRecord job, Instant due, long leader, boolean held) {
+    private void judge(JobRecord job, Optional<Instant> due, long leader, boolean held) {
         // A leader of an earlier release takes no job, and only claims slots.
         boolean claimed = records.slot()
                 .filter(slot -> slot.finished().isEmpty() && slot.token() == leader)
                 .isPresent();
-        if (claimed || (held && job.progress().running().isPresent())) {
+        if (claimed || (held && (due.isEmpty() || job.progress().running().isPresent()))) {
             attended(BUSY_LOOK);
             return;
         }
@@ -123,7 +129,7 @@ final class Standby {
         boolean waited = now.nanosSince(overdueSince) >= (held ? GRACE_OF_HOLDER.plus(ttl) : GRACE).toNanos();
         boolean asking = (waited && leader != 0) || (asks && !held);
         if (asking && !asks) {
-            reports.asksForTurn(due, now);
+            reports.asksForTurn(due.orElse(now.wallTime()), now);
         }
         lookAgain(asking, GRACE);
     }

@@ -40,12 +40,4 @@ public record JobPolicy(
                     "a bound of " + attemptsMax + " attempts is below 1: the first run of a slot counts too");
         }
     }
-
-    /** The schedule, for people. */
-    String description() {
-        if (schedule instanceof Schedule.FixedRate rate) {
-            return "every " + rate.period();
-        }
-        return schedule instanceof Schedule.FixedDelay delay ? delay.delay() + " after each run" : schedule.toString();
-    }
 }

@@ -3,6 +3,7 @@ package io.mandate.election.internal.schedule;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,32 +20,17 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
      *
      * @param election the job's own, if it is spread
      * @param token 0 if no term has taken the job yet
-     * @param schedule its schedule, for people
+     * @param schedule the schedule that is in force: see {@link ScheduleText}
      */
     public record Holder(String election, long token, String schedule) {}
 
     /**
-     * What operators have asked for.
+     * A time in which the job had another schedule, or none. It begins where the stretch before it ends.
      *
-     * @param resumed when the last pause ended, until the slots of that pause are counted
-     * @param requested when a run was requested that has not begun
+     * @param schedule see {@link ScheduleText}
+     * @param until inclusive
      */
-    public record Control(boolean paused, Optional<Instant> resumed, Optional<Instant> requested) {
-        static final Control NONE = new Control(false, Optional.empty(), Optional.empty());
-
-        /** With a request for a run, unless one waits. */
-        public Control request(Instant now) {
-            return new Control(paused, resumed, requested.or(() -> Optional.of(now)));
-        }
-
-        public Control pause() {
-            return new Control(true, resumed, requested);
-        }
-
-        public Control resume(Instant now) {
-            return paused ? new Control(false, Optional.of(now), requested) : this;
-        }
-    }
+    public record Stretch(String schedule, Instant until) {}
 
     /**
      * A further run of a slot.
@@ -61,23 +47,43 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
      * @param idleSince when the last run of a slot ended: a fixed delay counts from then
      * @param running the run that has begun, and whose end is not recorded
      * @param next the next slot, for readers that do not know the schedule
+     * @param stretches come before the holder's schedule. There are none unless slots are due from before a change of
+     *     the schedule or a pause
      */
     public record Progress(
             Instant through,
             Instant idleSince,
             Optional<JobRun> running,
             Optional<Repeat> repeat,
-            Optional<Instant> next) {
+            Optional<Instant> next,
+            List<Stretch> stretches) {
+        public Progress {
+            stretches = List.copyOf(stretches);
+        }
+
+        /** Returns the progress of a job whose slots begin after this time. */
+        static Progress since(Instant begin) {
+            return new Progress(begin, begin, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+        }
+
         Progress from(Instant newThrough, Instant newIdleSince) {
-            return new Progress(newThrough, newIdleSince, running, repeat, next);
+            return new Progress(newThrough, newIdleSince, running, repeat, next, stretches);
         }
 
         Progress withRunning(Optional<JobRun> run) {
-            return new Progress(through, idleSince, run, repeat, next);
+            return new Progress(through, idleSince, run, repeat, next, stretches);
         }
 
         Progress withRepeat(Optional<Repeat> further) {
-            return new Progress(through, idleSince, running, further, next);
+            return new Progress(through, idleSince, running, further, next, stretches);
+        }
+
+        Progress withNext(Optional<Instant> slot) {
+            return new Progress(through, idleSince, running, repeat, slot, stretches);
+        }
+
+        Progress withStretches(List<Stretch> changed) {
+            return new Progress(through, idleSince, running, repeat, next, changed);
         }
     }
 
@@ -123,6 +129,10 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         return with(progress.withRunning(running).withRepeat(repeat));
     }
 
+    JobRecord scheduledBy(String schedule) {
+        return new JobRecord(new Holder(holder.election, holder.token, schedule), control, progress, totals);
+    }
+
     public JobRecord with(Control changed) {
         return new JobRecord(holder, changed, progress, totals);
     }
@@ -140,9 +150,9 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         return new JobStatus(
                 name,
                 holder.schedule,
-                control.paused,
-                control.requested.isPresent(),
-                progress.next.filter(slot -> control.resumed.isEmpty()),
+                control.paused(),
+                control.requested().isPresent(),
+                progress.next.filter(slot -> control.resumed().isEmpty()),
                 progress.running,
                 totals.last,
                 totals.lastSuccess,

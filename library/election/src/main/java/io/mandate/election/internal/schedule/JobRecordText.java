@@ -1,13 +1,15 @@
 package io.mandate.election.internal.schedule;
 
 import io.mandate.election.JobRun;
-import io.mandate.election.internal.schedule.JobRecord.Control;
+import io.mandate.election.internal.schedule.Control.Pause;
 import io.mandate.election.internal.schedule.JobRecord.Holder;
 import io.mandate.election.internal.schedule.JobRecord.Progress;
 import io.mandate.election.internal.schedule.JobRecord.Repeat;
+import io.mandate.election.internal.schedule.JobRecord.Stretch;
 import io.mandate.election.internal.schedule.JobRecord.Totals;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A {@link JobRecord} as text: the format's name, and then lines of a word and its fields, separated by tabs. An absent
@@ -26,7 +29,7 @@ public final class JobRecordText {
     private static final int SHOWN_CHARS_MAX = 60;
 
     /** Of a failure or of a description of a schedule. */
-    private static final int TEXT_CHARS_MAX = 300;
+    static final int TEXT_CHARS_MAX = 300;
 
     private JobRecordText() {}
 
@@ -53,12 +56,21 @@ public final class JobRecordText {
                 job.holder().token(),
                 job.holder().schedule());
         line(text, "control", control.paused() ? "paused" : "active", control.resumed(), control.requested());
+        list(text, "pauses", control.pauses(), pause -> Stream.of(pause.from(), pause.until()));
         line(text, "progress", progress.through(), progress.idleSince(), progress.next());
+        list(text, "stretches", progress.stretches(), stretch -> Stream.of(stretch.schedule(), stretch.until()));
         progress.running().ifPresent(run -> line(text, "running", run));
         progress.repeat().ifPresent(it -> line(text, "repeat", it.slot(), it.attempt(), it.at(), it.until()));
         totals.last().ifPresent(run -> line(text, "last", run));
         line(text, "totals", totals.lastSuccess(), totals.runs(), totals.failures(), totals.skips());
         return text.toString();
+    }
+
+    /** Writes one line with the fields of all items, unless there are none. */
+    private static <T> void list(StringBuilder text, String word, List<T> items, Function<T, Stream<?>> fields) {
+        if (!items.isEmpty()) {
+            line(text, word, items.stream().flatMap(fields).toArray());
+        }
     }
 
     private static void line(StringBuilder text, String word, JobRun run) {
@@ -126,13 +138,16 @@ public final class JobRecordText {
         Fields totals = line.apply("totals").orElseThrow();
         return new JobRecord(
                 new Holder(holder.text(), holder.number(), holder.text()),
-                new Control(control.is("paused", "active"), control.optionalTime(), control.optionalTime()),
+                control.control(line.apply("pauses")),
                 new Progress(
                         progress.time(),
                         progress.time(),
                         line.apply("running").map(Fields::run),
                         line.apply("repeat").map(Fields::repeat),
-                        progress.optionalTime()),
+                        progress.optionalTime(),
+                        line.apply("stretches")
+                                .map(all -> all.list(Fields::stretch))
+                                .orElse(List.of())),
                 new Totals(
                         line.apply("last").map(Fields::run),
                         totals.optionalTime(),
@@ -185,6 +200,36 @@ public final class JobRecordText {
                     optionalTime(),
                     JobRun.Result.valueOf(text()),
                     text());
+        }
+
+        <T> List<T> list(Function<Fields, T> item) {
+            List<T> items = new ArrayList<>();
+            while (rest.hasNext()) {
+                items.add(item.apply(this));
+            }
+            return items;
+        }
+
+        /** 771cf597 drops the line of the pauses when it writes the record, and knows no begin of a pause. */
+        Control control(Optional<Fields> pauses) {
+            boolean paused = is("paused", "active");
+            Optional<Instant> resumed = optionalTime();
+            List<Pause> fromTheBeginning = paused || resumed.isPresent()
+                    ? List.of(new Pause(Instant.EPOCH, resumed.filter(end -> !paused)))
+                    : List.of();
+            return new Control(pauses.map(all -> all.list(Fields::pause)).orElse(fromTheBeginning), optionalTime());
+        }
+
+        Pause pause() {
+            Pause pause = new Pause(time(), optionalTime());
+            if (pause.until().isEmpty() && rest.hasNext()) {
+                throw new IllegalArgumentException("a pause follows one without an end");
+            }
+            return pause;
+        }
+
+        Stretch stretch() {
+            return new Stretch(text(), time());
         }
 
         Repeat repeat() {

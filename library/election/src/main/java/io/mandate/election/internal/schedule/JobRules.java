@@ -1,18 +1,24 @@
 package io.mandate.election.internal.schedule;
 
+import static io.mandate.election.internal.schedule.Times.earlier;
+import static io.mandate.election.internal.schedule.Times.later;
+
 import io.mandate.election.FailedRuns;
 import io.mandate.election.JobRun;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Schedule;
 import io.mandate.election.SkippedSlots;
 import io.mandate.election.SkippedSlots.Reason;
-import io.mandate.election.internal.schedule.JobRecord.Control;
+import io.mandate.election.internal.schedule.Control.Pause;
 import io.mandate.election.internal.schedule.JobRecord.Holder;
 import io.mandate.election.internal.schedule.JobRecord.Progress;
 import io.mandate.election.internal.schedule.JobRecord.Repeat;
+import io.mandate.election.internal.schedule.JobRecord.Stretch;
 import io.mandate.election.internal.schedule.JobRecord.Totals;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,6 +29,9 @@ import java.util.Optional;
  * or that is reported as skipped. So a leader whose clock is behind that of its predecessor waits, instead of running a
  * slot again. This waiting is bounded: if the stored time is ahead of this machine's next slot by more than the clock
  * tolerance, one of the two clocks is wrong, and the job follows this machine's clock.
+ *
+ * <p>One schedule is in force at any time: that of the last leader that has taken the job. Slots that were due before
+ * stay due, and the {@link Timetable} has them.
  */
 public final class JobRules {
     /** As {@link FailedRuns#RETRY} says. */
@@ -31,17 +40,22 @@ public final class JobRules {
     /** The slots of a paused job are counted in batches, so that it costs little. */
     private static final Duration PAUSE_COUNTED_AFTER = Duration.ofSeconds(30);
 
+    /** The slots of the oldest stretch are skipped if a job has more, because it never catches up. */
+    private static final int STRETCHES_MAX = 32;
+
     private final JobPolicy policy;
     private final Schedule schedule;
-    private final Slots slots;
-    /** With a fixed delay there is one next slot, however long it waits: none is ever missed. */
+    private final String text;
     private final boolean delayed;
+    /** Whether another schedule with other slots can have the same text. */
+    private final boolean ambiguous;
 
     public JobRules(JobPolicy policy) {
         this.policy = policy;
         this.schedule = policy.schedule();
-        this.slots = new Slots(schedule);
+        this.text = ScheduleText.of(schedule);
         this.delayed = schedule instanceof Schedule.FixedDelay;
+        this.ambiguous = !delayed && ScheduleText.slotsOf(text).isEmpty();
     }
 
     /**
@@ -52,7 +66,7 @@ public final class JobRules {
      */
     public JobRecord current(Optional<JobRecord> stored, Optional<SlotRecord> slot, Instant since, Instant now) {
         Optional<SlotRecord> believed = slot.filter(claim -> isBelieved(claim.slot(), now));
-        JobRecord job = stored.orElseGet(() -> created(believed.isPresent() ? Instant.EPOCH.minusNanos(1) : since));
+        JobRecord job = stored.map(this::identified).orElseGet(() -> created(believed, since));
         Progress known = job.progress();
         Progress progress = believed.filter(claim -> claim.slot().isAfter(known.through()))
                 .map(claim -> after(known, claim, now))
@@ -62,15 +76,27 @@ public final class JobRules {
         return job.with(progress.withRunning(claimed));
     }
 
-    private JobRecord created(Instant since) {
-        Instant from = schedule instanceof Schedule.FixedDelay fixed && policy.startsAtOnce()
+    /** The next slot of the record tells two schedules with the same text apart. */
+    private JobRecord identified(JobRecord job) {
+        boolean other = ambiguous
+                && !changesSchedule(job)
+                && !withNext(job).progress().next().equals(job.progress().next());
+        return other ? job.scheduledBy("other slots, " + text) : job;
+    }
+
+    /** @param claim of 1230f2af, which keeps no other record. If it is no slot of this schedule, this one is new */
+    private JobRecord created(Optional<SlotRecord> claim, Instant since) {
+        Instant first = schedule instanceof Schedule.FixedDelay fixed && policy.startsAtOnce()
                 ? since.minus(fixed.delay())
                 : since;
-        return new JobRecord(
-                new Holder("", 0, JobRecordText.field(policy.description())),
-                Control.NONE,
-                new Progress(from, from, Optional.empty(), Optional.empty(), Optional.empty()),
-                Totals.NONE);
+        Progress progress = Progress.since(claim.isPresent() ? Instant.EPOCH.minusNanos(1) : first);
+        if (!delayed
+                && claim.map(SlotRecord::slot)
+                        .filter(slot -> !following(slot.minusNanos(1)).equals(slot))
+                        .isPresent()) {
+            progress = progress.withStretches(List.of(new Stretch(ScheduleText.NONE, since)));
+        }
+        return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE);
     }
 
     private static Progress after(Progress known, SlotRecord claim, Instant now) {
@@ -81,32 +107,61 @@ public final class JobRules {
                         .filter(run -> run.slot().equals(slot))
                         .or(() -> Optional.of(running(new JobStep.Begin(slot, 1, false), "", slot)));
         Instant idleSince = later(slot, earlier(claim.finished().orElse(slot), now));
-        return new Progress(slot, idleSince, running, Optional.empty(), known.next());
+        return known.from(slot, idleSince).withRunning(running).withRepeat(Optional.empty());
     }
 
-    /** The job in the hands of a term. */
-    public JobRecord taken(JobRecord job, String election, long token) {
-        Holder holder = new Holder(election, token, JobRecordText.field(policy.description()));
-        return new JobRecord(holder, job.control(), job.progress(), job.totals());
+    /** The job in the hands of a term, whose schedule is in force from now on. */
+    public JobRecord taken(JobRecord job, String election, long token, Instant now) {
+        return adopted(job, now).heldBy(election, token);
     }
 
-    /** The job with its next slot, as it is to be stored. */
+    /** Whether the schedule that is in force is another one than this candidate's. */
+    public boolean changesSchedule(JobRecord job) {
+        return !job.holder().schedule().equals(text);
+    }
+
+    private JobRecord adopted(JobRecord job, Instant now) {
+        // A stretch that ends in the future is that of a wrong clock.
+        Instant believed = now.plus(policy.clockTolerance());
+        List<Stretch> stretches = new ArrayList<>();
+        job.progress()
+                .stretches()
+                .forEach(each -> stretches.add(new Stretch(each.schedule(), earlier(each.until(), believed))));
+        if (changesSchedule(job)) {
+            String former = job.holder().schedule();
+            String known = ScheduleText.slotsOf(former).isPresent()
+                    ? former
+                    : job.progress().next().map(ScheduleText::only).orElse(ScheduleText.NONE);
+            stretches.add(
+                    new Stretch(known, stretches.stream().map(Stretch::until).reduce(now, Times::later)));
+        }
+        return withNext(job.scheduledBy(text).with(job.progress().withStretches(stretches)));
+    }
+
+    /** The job with its next slot, as it is to be stored; unchanged if another schedule is in force. */
     public JobRecord withNext(JobRecord job) {
-        Progress was = job.progress();
-        Optional<Instant> begun = was.running().filter(run -> !run.requested()).map(JobRun::slot);
+        if (changesSchedule(job)) {
+            return job;
+        }
+        Progress tidy = timetable(job.progress()).tidied();
+        Optional<Instant> begun = tidy.running().filter(run -> !run.requested()).map(JobRun::slot);
         Optional<Instant> next = delayed && begun.isPresent()
                 ? Optional.empty()
-                : Optional.of(next(was.from(later(was.through(), begun.orElse(was.through())), was.idleSince())));
-        return job.with(new Progress(was.through(), was.idleSince(), was.running(), was.repeat(), next));
+                : Optional.of(next(tidy.from(later(tidy.through(), begun.orElse(tidy.through())), tidy.idleSince())));
+        return job.with(tidy.withNext(next));
+    }
+
+    private Timetable timetable(Progress progress) {
+        return new Timetable(schedule, progress);
     }
 
     private Instant next(Progress progress) {
-        return schedule.next(progress.through(), later(progress.idleSince(), progress.through()));
+        return timetable(progress).next();
     }
 
-    /** Since when, or from when on, the job needs a leader; empty while it is paused. */
+    /** Since when, or from when on, the job needs a leader if this candidate took it now; empty while it is paused. */
     public Optional<Instant> dueAt(JobRecord job, Instant now) {
-        Progress progress = job.progress();
+        Progress progress = adopted(job, now).progress();
         return progress.running()
                 .map(JobRun::began)
                 .or(() -> job.control().requested())
@@ -116,27 +171,26 @@ public final class JobRules {
                 .map(due -> isBelieved(progress.through(), now) ? due : Instant.EPOCH);
     }
 
-    /** What a leader does next who has no run of this job under way. */
+    /** What a leader does next who has {@linkplain #taken taken} the job, and has no run of it under way. */
     public JobStep step(JobRecord job, Instant now) {
         Progress progress = job.progress();
         Control control = job.control();
         if (!isBelieved(progress.through(), now)) {
-            return silently(job.with(
-                    progress.from(now, now).withRunning(Optional.empty()).withRepeat(Optional.empty())));
+            return silently(job.with(Progress.since(now)));
         } else if (progress.running().isPresent()) {
-            return cutOff(job, ended(progress.running().get(), Optional.empty(), JobRun.Result.CUT_OFF, ""), now);
+            return cutOff(
+                    job, ended(progress.running().get(), Optional.empty(), JobRun.Result.CUT_OFF, ""), now, false);
         } else if (control.requested().isPresent()) {
             return new JobStep.Begin(control.requested().get(), 1, true);
-        } else if (control.paused()) {
-            return paused(job, now);
-        } else if (control.resumed().isPresent()) {
-            JobRecord active = job.with(Control.NONE);
-            return skip(active, earlier(control.resumed().get(), now), 0, Reason.PAUSED)
-                    .orElse(silently(active));
+        } else if (progress.stretches().size() > STRETCHES_MAX) {
+            return skip(job, progress.stretches().get(0).until(), 0, Reason.MISSED)
+                    .orElseGet(() -> silently(withNext(job)));
+        } else if (!control.pauses().isEmpty()) {
+            return paused(job, control.pauses().get(0), now);
         } else if (progress.repeat().isPresent()) {
             return repeat(job, progress.repeat().get(), now);
         } else if (delayed && !isBelieved(next(progress), now)) {
-            return silently(job.with(progress.from(earlier(progress.through(), now), now)));
+            return silently(job.with(Progress.since(now).from(earlier(progress.through(), now), now)));
         }
         Instant next = next(progress);
         return next.isAfter(now) ? new JobStep.Rest(next) : missed(job, now).orElse(new JobStep.Begin(next, 1, false));
@@ -146,15 +200,34 @@ public final class JobRules {
         return new JobStep.Note(changed, Optional.empty(), Optional.empty());
     }
 
-    private JobStep paused(JobRecord job, Instant now) {
-        Instant counted = next(job.progress()).plus(PAUSE_COUNTED_AFTER);
-        Optional<JobStep> skip = counted.isAfter(now) ? Optional.empty() : skip(job, now, 0, Reason.PAUSED);
-        return skip.orElse(new JobStep.Rest(counted.isAfter(now) ? counted : now.plus(PAUSE_COUNTED_AFTER)));
+    /** Skips the slots of a pause, and no earlier ones. */
+    private JobStep paused(JobRecord job, Pause pause, Instant now) {
+        Instant after = later(job.progress().through(), earlier(pause.from(), now));
+        if (pause.until().isPresent()) {
+            JobRecord counted = job.with(job.control().withoutFirstPause());
+            return skip(counted, after, earlier(pause.until().get(), now), 0, Reason.PAUSED)
+                    .orElse(silently(counted));
+        } else if (pause.from().isAfter(now.plus(policy.clockTolerance()))) {
+            // The operator's clock is wrong.
+            return silently(job.with(job.control().withoutFirstPause().pause(now)));
+        }
+        boolean batchIsFull = !timetable(job.progress())
+                .slotAfter(after)
+                .plus(PAUSE_COUNTED_AFTER)
+                .isAfter(now);
+        Optional<JobStep> skip = batchIsFull ? skip(job, after, now, 0, Reason.PAUSED) : Optional.empty();
+        return skip.orElse(new JobStep.Rest(now.plus(PAUSE_COUNTED_AFTER)));
     }
 
     private static JobStep repeat(JobRecord job, Repeat repeat, Instant now) {
         if (repeat.until().filter(until -> !until.isAfter(now)).isPresent()) {
-            return silently(job.with(job.progress().withRepeat(Optional.empty())));
+            JobRecord lapsed = job.with(job.progress().withRepeat(Optional.empty()));
+            // A slot that has failed is in the log and in the totals already.
+            boolean wasCutOff = job.totals()
+                    .last()
+                    .filter(run -> run.result() == JobRun.Result.CUT_OFF)
+                    .isPresent();
+            return wasCutOff ? givenUp(lapsed, repeat.slot(), Optional.empty()) : silently(lapsed);
         }
         // A longer wait is that of a clock which was set back.
         boolean waits = repeat.at().isAfter(now) && !repeat.at().isAfter(now.plus(RETRY_PAUSE_MAX));
@@ -169,28 +242,36 @@ public final class JobRules {
             case SKIP ->
                 job.totals()
                         .last()
-                        .flatMap(this::endOfOverrun)
+                        .flatMap(run -> endOfOverrun(job, run))
                         .flatMap(end -> skip(job, earlier(end, now), 0, Reason.OVERRUN))
                         .or(() -> skip(job, now.minus(policy.lateTolerance()).minusNanos(1), 0, Reason.MISSED));
         };
     }
 
     /** A job that is slower than its period would never be on time again if the slots that it missed ran late. */
-    private Optional<Instant> endOfOverrun(JobRun run) {
-        Duration period = Duration.between(run.slot(), following(run.slot()));
+    private Optional<Instant> endOfOverrun(JobRecord job, JobRun run) {
+        Duration period = Duration.between(run.slot(), timetable(job.progress()).slotAfter(run.slot()));
         return run.ended()
                 .filter(end -> !run.requested() && end.isAfter(run.began().plus(period)));
     }
 
     private Optional<JobStep> skip(JobRecord job, Instant through, int kept, Reason reason) {
-        Progress progress = job.progress();
-        Optional<SkippedSlots> found =
-                delayed ? Optional.empty() : slots.between(progress.through(), through, kept, reason);
+        return skip(job, job.progress().through(), through, kept, reason);
+    }
+
+    private Optional<JobStep> skip(JobRecord job, Instant after, Instant through, int kept, Reason reason) {
+        Timetable timetable = timetable(job.progress());
+        Optional<SkippedSlots> found = new Slots(timetable).between(after, through, kept, reason);
         return found.map(skipped -> new JobStep.Note(
-                job.with(progress.from(skipped.last(), progress.idleSince()))
+                job.with(timetable.without(after, skipped.last()))
                         .with(job.totals().plusSkips(skipped.count())),
                 Optional.empty(),
                 found));
+    }
+
+    /** Counts a run that was interrupted at the drain timeout as one that a crash has cut off. */
+    public JobStep.Note drained(JobRecord job, JobRun run, Instant now) {
+        return cutOff(job, run, now, policy.failedRuns() == FailedRuns.RETRY);
     }
 
     /**
@@ -202,7 +283,7 @@ public final class JobRules {
         JobRun cut = ended(run, Optional.empty(), JobRun.Result.CUT_OFF, why);
         return keptDue(over(job, cut, now), run, now)
                 .map(kept -> new JobStep.Note(kept, Optional.of(cut), Optional.empty()))
-                .orElseGet(() -> cutOff(job, cut, now));
+                .orElseGet(() -> cutOff(job, cut, now, false));
     }
 
     /**
@@ -218,27 +299,30 @@ public final class JobRules {
         return Optional.of(counted.with(counted.progress().withRepeat(Optional.of(repeat))));
     }
 
-    private JobStep.Note cutOff(JobRecord job, JobRun cut, Instant now) {
+    /** @param retried whether the slot runs again as after a failure, even if the policy for missed slots drops it */
+    private JobStep.Note cutOff(JobRecord job, JobRun cut, Instant now, boolean retried) {
         JobRecord counted = over(job, cut, now);
         if (cut.requested()) {
             return new JobStep.Note(counted, Optional.of(cut), Optional.empty());
         }
-        boolean wanted = switch (policy.missedRuns()) {
-            case CATCH_UP -> true;
-            case LATEST -> next(counted.progress()).isAfter(now);
-            case SKIP -> false;
+        Optional<Instant> until = switch (policy.missedRuns()) {
+            case CATCH_UP -> Optional.empty();
+            case LATEST -> Optional.of(retried ? following(now) : next(counted.progress()));
+            case SKIP -> Optional.of(retried ? following(now) : now);
         };
-        if (wanted && cut.attempt() < policy.attemptsMax()) {
-            Repeat repeat = new Repeat(cut.slot(), cut.attempt() + 1, now, Optional.empty());
+        if (until.map(now::isBefore).orElse(true) && cut.attempt() < policy.attemptsMax()) {
+            Repeat repeat = new Repeat(cut.slot(), cut.attempt() + 1, now, until);
             return new JobStep.Note(
                     counted.with(counted.progress().withRepeat(Optional.of(repeat))),
                     Optional.of(cut),
                     Optional.empty());
         }
+        return givenUp(counted, cut.slot(), Optional.of(cut));
+    }
+
+    private static JobStep.Note givenUp(JobRecord job, Instant slot, Optional<JobRun> cut) {
         return new JobStep.Note(
-                counted.with(counted.totals().plusSkips(1)),
-                Optional.of(cut),
-                Optional.of(new SkippedSlots(cut.slot(), cut.slot(), 1, Reason.CUT_OFF)));
+                job.with(job.totals().plusSkips(1)), cut, Optional.of(new SkippedSlots(slot, slot, 1, Reason.CUT_OFF)));
     }
 
     /** A run that begins now. */
@@ -274,9 +358,7 @@ public final class JobRules {
             return job;
         }
         JobRecord running = job.with(job.progress().withRunning(Optional.of(run)));
-        return run.requested()
-                ? running.with(new Control(control.paused(), control.resumed(), Optional.empty()))
-                : running;
+        return run.requested() ? running.with(control.withoutRequest()) : running;
     }
 
     /**
@@ -337,13 +419,5 @@ public final class JobRules {
     /** The next slot by this machine's clock alone. */
     private Instant following(Instant now) {
         return schedule.next(now, now);
-    }
-
-    private static Instant earlier(Instant one, Instant other) {
-        return one.isBefore(other) ? one : other;
-    }
-
-    private static Instant later(Instant one, Instant other) {
-        return one.isAfter(other) ? one : other;
     }
 }

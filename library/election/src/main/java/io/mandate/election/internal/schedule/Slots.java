@@ -1,6 +1,5 @@
 package io.mandate.election.internal.schedule;
 
-import io.mandate.election.Schedule;
 import io.mandate.election.SkippedSlots;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,11 +15,10 @@ public final class Slots {
     /** Most slots that are counted one by one: if a clock once stood at 1970, there are more than a billion. */
     private static final int COUNTED_MAX = 10_000;
 
-    private final Schedule schedule;
+    private final Timetable timetable;
 
-    /** @param schedule one whose slots do not depend on when runs return */
-    Slots(Schedule schedule) {
-        this.schedule = schedule;
+    Slots(Timetable timetable) {
+        this.timetable = timetable;
     }
 
     /**
@@ -51,7 +49,7 @@ public final class Slots {
         List<Instant> slots = new ArrayList<>();
         Instant slot = after;
         while (slots.size() < most) {
-            slot = schedule.next(slot, slot);
+            slot = timetable.slotAfter(slot);
             if (slot.isAfter(through)) {
                 break;
             }
@@ -72,6 +70,6 @@ public final class Slots {
                 late = middle;
             }
         }
-        return schedule.next(early, early);
+        return timetable.slotAfter(early);
     }
 }

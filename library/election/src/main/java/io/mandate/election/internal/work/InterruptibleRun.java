@@ -19,11 +19,15 @@ public final class InterruptibleRun implements Runnable {
     /** Enough to reach the caller of a JDBC driver. */
     private static final int FRAMES_MAX = 25;
 
+    private static final ThreadLocal<@Nullable InterruptibleRun> CURRENT = new ThreadLocal<>();
+
     private final WorkThreads threads;
     private final Work work;
     private final Consumer<@Nullable Throwable> returned;
     private @Nullable Thread thread;
     private boolean interrupted;
+    private boolean noticed;
+    private boolean wroteAfterwards;
 
     /** @param returned gets what the work threw, on the thread that ran it */
     public InterruptibleRun(WorkThreads threads, Work work, Consumer<@Nullable Throwable> returned) {
@@ -41,6 +45,8 @@ public final class InterruptibleRun implements Runnable {
             }
         }
         Throwable thrown = null;
+        InterruptibleRun outer = CURRENT.get();
+        CURRENT.set(this);
         threads.entered();
         try {
             work.run();
@@ -48,11 +54,12 @@ public final class InterruptibleRun implements Runnable {
             thrown = failed;
         } finally {
             threads.left();
+            CURRENT.set(outer);
         }
         synchronized (this) {
             thread = null;
-            // Clears an interruption that the work has not seen.
-            Thread.interrupted();
+            // Also clears an interruption that the work has not seen.
+            noticed |= !Thread.interrupted() && interrupted;
         }
         returned.accept(thrown);
     }
@@ -61,8 +68,28 @@ public final class InterruptibleRun implements Runnable {
     public synchronized void interrupt() {
         interrupted = true;
         if (thread != null) {
+            Thread.State state = thread.getState();
+            noticed |= state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
             thread.interrupt();
         }
+    }
+
+    /** Notes that this thread begins a guarded write. */
+    public static void guardedWriteBegins() {
+        InterruptibleRun run = CURRENT.get();
+        if (run != null) {
+            synchronized (run) {
+                run.wroteAfterwards |= run.interrupted;
+            }
+        }
+    }
+
+    /**
+     * Whether the work has heeded an interruption: it has taken that off its thread, or was waiting when it came, and
+     * has begun no guarded write since. Waiting covers work that catches the exception and interrupts itself again.
+     */
+    public synchronized boolean hasHeededInterruption() {
+        return noticed && !wroteAfterwards;
     }
 
     /** The top of the stack of the work, for a log line; empty unless it runs. */

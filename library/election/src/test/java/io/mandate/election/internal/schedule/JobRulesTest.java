@@ -125,7 +125,8 @@ class JobRulesTest {
     @Test
     void aScheduleWithGapsOfMonthsCatchesUp() {
         Instant now = Instant.parse("2026-11-01T00:00:00Z");
-        found(Schedule.cron("* * * feb *", ZoneId.of("UTC")), MissedRuns.CATCH_UP, Instant.EPOCH, true, now);
+        Instant last = Instant.parse("1970-02-01T00:00:00Z");
+        found(Schedule.cron("* * * feb *", ZoneId.of("UTC")), MissedRuns.CATCH_UP, last, true, now);
         lead(now);
         assertThat(ran).hasSize(Slots.CATCH_UP_MAX).isSorted().endsWith(Instant.parse("2026-02-28T23:59:00Z"));
     }

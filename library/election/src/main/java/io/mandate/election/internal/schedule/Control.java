@@ -1,0 +1,76 @@
+package io.mandate.election.internal.schedule;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What operators have asked of a job. Times are by their clocks.
+ *
+ * @param pauses those whose slots no leader has counted yet, in order. Only the last one may be without an end
+ * @param requested when a run was requested that has not begun
+ */
+public record Control(List<Pause> pauses, Optional<Instant> requested) {
+    static final Control NONE = new Control(List.of(), Optional.empty());
+
+    /** Of pauses between which no leader has had the job. A further one goes on with the last. */
+    static final int PAUSES_MAX = 16;
+
+    /**
+     * A time in which no slot runs.
+     *
+     * @param from exclusive; 1970 if an earlier release has written the record
+     * @param until inclusive; empty until the job is resumed
+     */
+    public record Pause(Instant from, Optional<Instant> until) {}
+
+    public Control {
+        pauses = List.copyOf(pauses);
+    }
+
+    public boolean paused() {
+        return !pauses.isEmpty() && last().until.isEmpty();
+    }
+
+    private Pause last() {
+        return pauses.get(pauses.size() - 1);
+    }
+
+    /** Returns when the last pause ended, until its slots are counted. */
+    Optional<Instant> resumed() {
+        return pauses.stream().flatMap(pause -> pause.until.stream()).reduce((before, later) -> later);
+    }
+
+    /** With a request for a run, unless one waits. */
+    public Control request(Instant now) {
+        return new Control(pauses, requested.or(() -> Optional.of(now)));
+    }
+
+    Control withoutRequest() {
+        return new Control(pauses, Optional.empty());
+    }
+
+    public Control pause(Instant now) {
+        if (paused()) {
+            return this;
+        }
+        return pauses.size() < PAUSES_MAX
+                ? with(pauses.size(), new Pause(now, Optional.empty()))
+                : with(pauses.size() - 1, new Pause(last().from, Optional.empty()));
+    }
+
+    public Control resume(Instant now) {
+        return paused() ? with(pauses.size() - 1, new Pause(last().from, Optional.of(now))) : this;
+    }
+
+    Control withoutFirstPause() {
+        return new Control(pauses.subList(1, pauses.size()), requested);
+    }
+
+    private Control with(int kept, Pause next) {
+        List<Pause> all = new ArrayList<>(pauses.subList(0, kept));
+        all.add(next);
+        return new Control(all, requested);
+    }
+}
