@@ -2,11 +2,10 @@ package com.example.billing;
 
 import io.mandate.election.FailedRuns;
 import io.mandate.election.MissedRuns;
-import io.mandate.election.Term;
+import io.mandate.election.Run;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
-import java.time.Instant;
 import java.time.ZoneOffset;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
@@ -31,12 +30,15 @@ class NightlyBilling {
             missedRuns = MissedRuns.CATCH_UP,
             failedRuns = FailedRuns.RETRY)
     @Transactional
-    void bill(Term term, Instant slot) {
+    void bill(Run run) {
         guard.runOnce(
-                term,
-                slot.toString(),
+                run.term(),
+                run.operationId(),
                 () -> database.sql("INSERT INTO billing_run (slot, instance, token) VALUES (?, ?, ?)")
-                        .params(slot.atOffset(ZoneOffset.UTC), term.candidate(), term.token())
+                        .params(
+                                run.slot().atOffset(ZoneOffset.UTC),
+                                run.term().candidate(),
+                                run.term().token())
                         .update());
     }
 }

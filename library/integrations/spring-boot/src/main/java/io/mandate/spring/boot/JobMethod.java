@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
-import io.mandate.election.ScheduledWork;
+import io.mandate.election.Run;
+import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import jakarta.annotation.PostConstruct;
 import java.lang.annotation.Annotation;
@@ -8,6 +9,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +27,7 @@ import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ReflectionUtils;
 
 /** Calls the method of a job, and returns only when all that it has begun is over. */
-final class JobMethod implements ScheduledWork {
+final class JobMethod implements RunWork {
     /** Spring would call the method for these too, on every instance and beside the job. */
     private static final List<Class<? extends Annotation>> OTHER_CALLERS =
             List.of(Scheduled.class, Schedules.class, EventListener.class, PostConstruct.class);
@@ -56,8 +58,8 @@ final class JobMethod implements ScheduledWork {
     private void requireSignature() {
         List<Class<?>> parameters =
                 List.of(method.getParameterTypes()).subList(0, method.getParameterCount() - (suspends ? 1 : 0));
-        if (!Set.of(Term.class, Instant.class).containsAll(parameters)) {
-            throw new IllegalArgumentException("a job takes at most a Term and an Instant");
+        if (!Set.of(Run.class, Term.class, Instant.class).containsAll(parameters)) {
+            throw new IllegalArgumentException("a job takes at most a Run, a Term and an Instant");
         }
         Class<?> result = method.getReturnType();
         if (!suspends && result != void.class && !Calls.isFuture(result) && !Calls.isReactive(result)) {
@@ -67,12 +69,12 @@ final class JobMethod implements ScheduledWork {
     }
 
     @Override
-    public void run(Term term, Instant slot) throws Exception {
-        CurrentTerm current = CurrentTerm.enter(term);
+    public void run(Run run) throws Exception {
+        CurrentTerm current = CurrentTerm.enter(run.term());
         try {
             Object result = suspends
-                    ? Coroutines.runBlocking(current, continuation -> invoke(term, slot, continuation))
-                    : invoke(term, slot, slot);
+                    ? Coroutines.runBlocking(current, continuation -> invoke(run, continuation))
+                    : invoke(run, run);
             if (result instanceof CompletionStage<?> stage) {
                 await(stage.toCompletableFuture());
             } else if (result instanceof Future<?> future) {
@@ -87,9 +89,10 @@ final class JobMethod implements ScheduledWork {
         }
     }
 
-    private @Nullable Object invoke(Term term, Instant slot, Object continuation) {
+    private @Nullable Object invoke(Run run, Object continuation) {
+        Map<Class<?>, Object> offered = Map.of(Run.class, run, Term.class, run.term(), Instant.class, run.slot());
         Object[] arguments = Stream.of(method.getParameterTypes())
-                .map(type -> type == Term.class ? term : type == Instant.class ? slot : continuation)
+                .map(type -> offered.getOrDefault(type, continuation))
                 .toArray();
         return ReflectionUtils.invokeMethod(method, bean, arguments);
     }

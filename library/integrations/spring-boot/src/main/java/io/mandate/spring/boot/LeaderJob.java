@@ -98,7 +98,7 @@ record LeaderJob(
             texts.duration("lateTolerance", annotation.lateTolerance()).ifPresent(job::lateTolerance);
             texts.duration("timeLimit", annotation.timeLimit()).ifPresent(job::timeLimit);
             texts.duration("initialDelay", annotation.initialDelay()).ifPresent(job::initialDelay);
-            return job.start(work);
+            return job.startRuns(work);
         } catch (IllegalArgumentException | IllegalStateException refused) {
             throw wrong(method, refused);
         }

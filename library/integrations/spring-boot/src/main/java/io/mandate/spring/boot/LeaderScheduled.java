@@ -13,10 +13,13 @@ import org.springframework.aot.hint.annotation.Reflective;
  * Runs a method of a singleton by the clock, on the leader. Each slot is claimed in the store before the run, so a
  * change of leader does not repeat it: see {@link io.mandate.election.LeaderSchedule}.
  *
- * <p>The method may take a {@link io.mandate.election.Term}, and an {@link java.time.Instant}: the slot, which is a
- * good operation id for a guard. It returns nothing, and its thread is interrupted when the term is over. Or it returns
- * a future or a reactive type such as {@code Mono}, or is a {@code suspend} function: then the run lasts until that
- * completes, and it is cancelled instead.
+ * <p>The method may take a {@link io.mandate.election.Run}, which has the term and the operation id for a guard, as in
+ * {@code guard.runOnce(run.term(), run.operationId(), work)}. It may also take the {@link io.mandate.election.Term},
+ * and the slot as an {@link java.time.Instant}.
+ *
+ * <p>The method returns nothing, and its thread is interrupted when the term is over. Or it returns a future or a
+ * reactive type such as {@code Mono}, or is a {@code suspend} function: then the run lasts until that completes, and it
+ * is cancelled instead.
  *
  * <p>Give one of {@link #cron}, {@link #fixedRate} and {@link #fixedDelay}. Placeholders and SpEL are resolved in all
  * texts. Durations are written as {@code 90s}, {@code 1h30m} or {@code PT90S}.

@@ -7,13 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.LeaderSchedule;
+import io.mandate.election.Run;
 import io.mandate.election.Term;
 import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.spring.boot.Instances.Journal;
 import io.mandate.spring.boot.autoconfigure.MandateEndpoint;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AutoClose;
@@ -108,6 +111,28 @@ class JobsTest {
                 new ApplicationReadyEvent(new SpringApplication(), new String[0], instance, Duration.ZERO));
 
         awaitRun(instance);
+    }
+
+    static class Parameters {
+        final CompletableFuture<List<Object>> first = new CompletableFuture<>();
+
+        @LeaderScheduled(name = "bill", fixedRate = "100ms")
+        void bill(Instant slot, Run run, Term term) {
+            first.complete(List.of(run, term, slot));
+        }
+    }
+
+    @Test
+    void aJobMayTakeItsRunBesideItsTermAndItsSlot() {
+        List<Object> given = instances
+                .start("", Parameters.class)
+                .getBean(Parameters.class)
+                .first
+                .join();
+
+        Run run = (Run) given.get(0);
+        assertThat(given).containsExactly(run, run.term(), run.slot());
+        assertThat(run.operationId()).isEqualTo("job/bill/" + run.slot());
     }
 
     static class Forms {
