@@ -3,12 +3,14 @@ package io.mandate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mandate.cli.environment.CallerJvmOptions;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.fixtures.ExternalTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -216,6 +218,26 @@ class LauncherTest {
         assertThat(run("MANDATE_JAVA_OPTS=-XX:+DisableExplicitGC $1 dist/mandate server", shell)
                         .lines())
                 .contains("<-XX:+UseG1GC>", "<-XX:ErgoHeapSizeLimit=1g>");
+    }
+
+    @ParameterizedTest
+    @MethodSource("shells")
+    void ofTheJvmOptionsOfItsCommandRunTakesOnlySystemProperties(String shell) throws Exception {
+        Files.writeString(directory.resolve("jdk/bin/java"), "#!/bin/sh\nenv | grep JAVA_.*OPTIONS\n");
+        String options = "-Xmx8g -javaagent:\"/a -Db\" -Dstore=\"/c d\" -Dcom.sun.management.jmxremote.port=1 -De=*";
+
+        ShellScript.Outcome outcome =
+                run("JAVA_TOOL_OPTIONS=$2 _JAVA_OPTIONS=-Xms8g $1 dist/mandate run", shell, options);
+
+        assertThat(outcome.lines())
+                .containsExactlyInAnyOrder(
+                        "JAVA_TOOL_OPTIONS=-Dstore=\"/c d\" -De=*",
+                        "mandate_caller_JAVA_TOOL_OPTIONS=" + options,
+                        "mandate_caller__JAVA_OPTIONS=-Xms8g");
+        Map<String, String> ofCommand = new HashMap<>();
+        outcome.lines().forEach(line -> ofCommand.put(line.split("=", 2)[0], line.split("=", 2)[1]));
+        CallerJvmOptions.restore(ofCommand);
+        assertThat(ofCommand).isEqualTo(Map.of("JAVA_TOOL_OPTIONS", options, "_JAVA_OPTIONS", "-Xms8g"));
     }
 
     @ParameterizedTest

@@ -1,8 +1,11 @@
 package io.mandate.cli.connect;
 
+import static io.mandate.cli.connect.EtcdctlVariables.FILES_FOR_TLS;
+
 import io.mandate.cli.arguments.Switches;
 import io.mandate.cli.environment.Variables;
 import io.mandate.cli.exit.SettingException;
+import io.mandate.election.store.StoreException;
 import io.mandate.store.etcd.EtcdOptions;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +30,6 @@ public final class EndpointOptions {
     private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+-]*):.*", Pattern.DOTALL);
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^:]+:[0-9]+\\s*([,/?].*)?", Pattern.DOTALL);
     private static final Set<String> SCHEMES_OF_ENDPOINTS = Set.of("http", "https", "etcd", "etcds");
-    private static final List<String> FILES_FOR_TLS = List.of("cacert", "cert", "key");
     private static final String UNVERIFIED = "insecure-skip-tls-verify";
     private static final String LOCAL = "127.0.0.1:2379";
 
@@ -54,6 +56,7 @@ public final class EndpointOptions {
     private final SecurityOptions security = new SecurityOptions();
 
     private boolean hasToldUnread;
+    private boolean hasToldUnused;
 
     /**
      * How this process reaches a store, and how another one can.
@@ -115,7 +118,8 @@ public final class EndpointOptions {
                 && !security.requiresTls(variables)
                 && !parameters.containsKey(UNVERIFIED)
                 && FILES_FOR_TLS.stream().noneMatch(parameters::containsKey);
-        Map<String, String> environment = EtcdctlVariables.below(own, plain, variables);
+        Map<String, String> environment =
+                EtcdctlVariables.below(own, plain, forStore(ofAddress.endpoints(), own, variables));
 
         boolean encrypted = security.requiresTls(environment);
         EtcdOptions options = EtcdOptions.of(ofAddress.endpoints().stream()
@@ -131,6 +135,42 @@ public final class EndpointOptions {
             parameters.remove(UNVERIFIED);
         }
         return new Access(options, String.join(",", options.endpoints()) + AddressParameters.query(parameters));
+    }
+
+    /** Returns the environment without what etcdctl has for another store than the one at these URLs. */
+    private Map<String, String> forStore(List<String> urls, Map<String, String> own, Map<String, String> variables) {
+        boolean mayBeItsMember = urls.stream().allMatch(url -> url.startsWith("https://"))
+                && !own.containsKey(UNVERIFIED)
+                && FILES_FOR_TLS.stream().noneMatch(own::containsKey);
+        List<String> unused = EtcdctlVariables.ofItsOwnStore(mayBeItsMember, variables);
+        if (unused.isEmpty() || isStoreOfEtcdctl(urls, variables)) {
+            return variables;
+        }
+        if (!hasToldUnused) {
+            hasToldUnused = true;
+            System.err.println("mandate: etcdctl is set up for another store, so these variables have no effect here: "
+                    + String.join(", ", unused) + "; if they should, set them as MANDATE_*");
+        }
+        Map<String, String> left = new HashMap<>(variables);
+        unused.forEach(left::remove);
+        return left;
+    }
+
+    /** True also if etcdctl's variables name no store. */
+    private static boolean isStoreOfEtcdctl(List<String> urls, Map<String, String> variables) {
+        String members = EtcdctlVariables.value("endpoints", variables);
+        String itsDomain = EtcdctlVariables.value("discovery-srv", variables);
+        if (EtcdctlVariables.shareAMember(urls, List.of(members.split("\\?", 2)[0].split(",", -1)))) {
+            return true;
+        } else if (itsDomain.isBlank()) {
+            return members.isBlank();
+        }
+        try {
+            String name = EtcdctlVariables.value("discovery-srv-name", variables);
+            return EtcdctlVariables.shareAMember(urls, SrvDiscovery.urls(itsDomain, name, SrvDiscovery::lookUp));
+        } catch (SettingException | StoreException notFound) {
+            return false;
+        }
     }
 
     /** Whether each member is named with a scheme that has no TLS. */

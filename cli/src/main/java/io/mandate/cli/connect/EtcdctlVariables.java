@@ -7,14 +7,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** etcdctl's variables for certificates and users. They count where nothing of Mandate's own decides the matter. */
 final class EtcdctlVariables {
     static final String PREFIX = "ETCDCTL_";
 
+    static final List<String> FILES_FOR_TLS = List.of("cacert", "cert", "key");
+
     private static final String SKIP_VERIFICATION = "insecure-skip-tls-verify";
     private static final String PLAIN = "insecure-transport";
     private static final List<String> OF_TLS = List.of("cacert", "cert", "key", PLAIN, SKIP_VERIFICATION);
+    private static final List<String> OF_ACCESS =
+            List.of("cacert", "cert", "key", PLAIN, SKIP_VERIFICATION, "user", "password");
 
     /** The names after the prefix that the commands read. */
     private static final Set<String> SERVED = Set.of(
@@ -63,6 +68,32 @@ final class EtcdctlVariables {
     }
 
     /**
+     * Returns the variables for certificates and users that do not count if etcdctl is set up for another store.
+     *
+     * @param mayBeItsMember whether the address asks for TLS and has no settings for that. It then gets the files
+     */
+    static List<String> ofItsOwnStore(boolean mayBeItsMember, Map<String, String> environment) {
+        return OF_ACCESS.stream()
+                .filter(option -> !(mayBeItsMember && FILES_FOR_TLS.contains(option)))
+                .filter(option -> !value(option, environment).isEmpty())
+                .map(EtcdctlVariables::variable)
+                .toList();
+    }
+
+    /** Whether two lists of URLs have a host and port in common. */
+    static boolean shareAMember(List<String> some, List<String> others) {
+        Set<String> members = some.stream().map(EtcdctlVariables::member).collect(Collectors.toSet());
+        return others.stream().map(EtcdctlVariables::member).anyMatch(members::contains);
+    }
+
+    private static String member(String url) {
+        return url.strip()
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("^\\w+://|/$", "")
+                .replaceFirst("^(localhost|\\[::1]):", "127.0.0.1:");
+    }
+
+    /**
      * The environment, with the values that count under Mandate's names.
      *
      * @param own what flags, Mandate's variables and the address set, by the names of the options
@@ -70,7 +101,7 @@ final class EtcdctlVariables {
      */
     static Map<String, String> below(Map<String, String> own, boolean plain, Map<String, String> environment) {
         Map<String, String> merged = new HashMap<>(environment);
-        for (String option : List.of("cacert", "cert", "key", PLAIN, SKIP_VERIFICATION, "user", "password")) {
+        for (String option : OF_ACCESS) {
             String value = value(option, environment);
             if (value.isEmpty() || (plain && OF_TLS.contains(option)) || isDecided(option, own, environment)) {
                 continue;

@@ -1,5 +1,6 @@
 package io.mandate.cli.supervise;
 
+import io.mandate.cli.environment.CallerJvmOptions;
 import io.mandate.cli.environment.CallerLocale;
 import io.mandate.cli.environment.DroppedVariables;
 import io.mandate.cli.exit.SettingException;
@@ -70,6 +71,7 @@ final class CommandProcesses implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(tools.start(command, signal, inSession)).inheritIO();
         DroppedVariables.restore(builder.environment());
         CallerLocale.restore(builder.environment());
+        CallerJvmOptions.restore(builder.environment());
         builder.environment().putAll(environment);
         // A run within another run ends with both.
         builder.environment().merge(RUN, run, (outer, inner) -> outer + ":" + inner);

@@ -85,6 +85,25 @@ class EndpointOptionsTest {
     }
 
     @Test
+    void whatEtcdctlHasForAnotherStoreDoesNotApply() {
+        Map<String, String> theirs = Map.of(
+                "ETCDCTL_ENDPOINTS", "https://e:5,https://LOCALHOST:6/",
+                "ETCDCTL_CACERT", "/e.pem",
+                "ETCDCTL_USER", "e:secret");
+
+        assertThat(addressAndLogin(theirs, "a:1")).isEqualTo("http://a:1 null");
+        assertThat(addressAndLogin(theirs, "127.0.0.1:6")).isEqualTo("https://127.0.0.1:6?cacert=/e.pem secret");
+        assertThat(addressAndLogin(theirs, "https://f:5"))
+                .as("perhaps another member")
+                .isEqualTo("https://f:5?cacert=/e.pem null");
+    }
+
+    private static String addressAndLogin(Map<String, String> environment, String store) {
+        EndpointOptions options = CommandLine.populateCommand(new EndpointOptions(), "--store=" + store);
+        return options.access(environment).address() + " " + options.login().get("MANDATE_PASSWORD");
+    }
+
+    @Test
     void theVariablesOfEtcdctlNeitherWeakenOwnTrustNorGiveAPasswordToAnotherUser() {
         Map<String, String> theirs =
                 Map.of("ETCDCTL_USER", "e", "ETCDCTL_PASSWORD", "p", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY", "true");
