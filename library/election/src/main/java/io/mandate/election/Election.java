@@ -36,9 +36,12 @@ public final class Election extends ElectionForwards implements AutoCloseable {
     private final ElectionDriver driver;
     private final Schedules schedules;
 
-    Election(ElectionSettings settings) {
+    Election(ElectionSettings settings, boolean hasListener) {
         this.driver = ElectionDriver.open(settings);
         this.schedules = Schedules.of(driver);
+        if (hasListener) {
+            driver.expectCampaign();
+        }
     }
 
     /** Describes a candidate for an election in a store. */

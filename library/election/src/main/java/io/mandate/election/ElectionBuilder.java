@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The builder can be used again; existing candidates keep their settings. Not thread-safe.
  */
 public final class ElectionBuilder extends ElectionBuilderForwards {
+    private static final TermListener NO_LISTENER = new TermListener() {};
+
     private static final Duration TTL_DEFAULT = Duration.ofSeconds(5);
 
     private final LeaseStore store;
@@ -37,7 +39,7 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     private boolean shutdownHook = true;
     private int historyLength = ElectionOptions.HISTORY_LENGTH_DEFAULT;
     private @Nullable Executor executor;
-    private TermListener listener = new TermListener() {};
+    private TermListener listener = NO_LISTENER;
     private ElectionRuntime runtime = ElectionRuntime.ofProcess();
 
     ElectionBuilder(LeaseStore store) {
@@ -173,7 +175,10 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
         return this;
     }
 
-    /** Receives the begin and the end of terms; none by default. */
+    /**
+     * Receives the begin and the end of terms; none by default. A listener starts no campaign: if it is all that the
+     * candidate has, call {@link Election#runInEveryTerm} with work that does nothing.
+     */
     public ElectionBuilder listener(TermListener listener) {
         this.listener = Objects.requireNonNull(listener, "listener");
         return this;
@@ -189,13 +194,13 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     }
 
     /**
-     * Makes the candidate. It does not campaign before one of its methods is called.
+     * Makes the candidate. It does not campaign before it gets work: see {@link Election}.
      *
      * @throws IllegalArgumentException if a setting is out of its bounds, or the store cannot hold an election safely
      * @throws IllegalStateException if the store or the runtime is closed
      */
     public Election join() {
-        return new Election(settings());
+        return new Election(settings(), listener != NO_LISTENER);
     }
 
     /** Makes a lock of that name instead of a candidate. Refuses as {@link #join} does. */

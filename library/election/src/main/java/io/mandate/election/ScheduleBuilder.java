@@ -1,5 +1,6 @@
 package io.mandate.election;
 
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.job.JobKeys;
 import io.mandate.election.internal.job.ScheduleSettings;
 import io.mandate.election.internal.job.Schedules;
@@ -167,7 +168,14 @@ public final class ScheduleBuilder {
         JobKeys keys = new JobKeys(schedules.electionName(), name);
         return new LeaderSchedule(schedules.start(
                 new ScheduleSettings(
-                        keys, policy, timeLimit, initialDelay.orElse(Duration.ZERO), ready, enabled, spread),
+                        keys,
+                        policy,
+                        timeLimit,
+                        initialDelay.orElse(Duration.ZERO),
+                        ready,
+                        enabled,
+                        spread,
+                        Compatibility.isEarlier()),
                 work));
     }
 }

@@ -2,6 +2,7 @@ package io.mandate.election.spi;
 
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.Schedule;
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.runtime.RuntimeAccess;
 import io.mandate.election.internal.runtime.ScheduleAccess;
 import java.time.Instant;
@@ -25,6 +26,14 @@ public final class Frameworks {
      */
     public static Schedule schedule(UnaryOperator<Instant> slotAfter) {
         return ScheduleAccess.of(Objects.requireNonNull(slotAfter, "slotAfter"));
+    }
+
+    /**
+     * Returns whether the system property {@code mandate.behave-like} asks for the behaviour of 1230f2af, where that of
+     * the later releases excludes it.
+     */
+    public static boolean behavesLike1230f2af() {
+        return Compatibility.isEarlier();
     }
 
     /**

@@ -4,6 +4,7 @@ import io.mandate.election.ElectionHealth;
 import io.mandate.election.Leader;
 import io.mandate.election.TermRecord;
 import io.mandate.election.TermWork;
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.candidacy.CandidacyOptions;
 import io.mandate.election.internal.history.TermHistory;
 import io.mandate.election.internal.loop.Monitors;
@@ -13,7 +14,9 @@ import io.mandate.election.internal.loop.StoreLoop;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.session.SessionOptions;
 import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.SerialExecutor;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
@@ -27,6 +30,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One candidate of an election, with its campaigns, observers and history. Shares the loop of its store with others.
@@ -37,6 +42,10 @@ public final class ElectionDriver {
 
     /** How long closing waits for the history, which only people read. */
     private static final long HISTORY_NANOS_MAX = 1_000_000_000;
+
+    private static final long CAMPAIGN_EXPECTED_NANOS = 10_000_000_000L;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ElectionDriver.class);
 
     private final ElectionSettings settings;
     private final LeaseStore store;
@@ -50,6 +59,9 @@ public final class ElectionDriver {
     private final Candidate candidate;
     /** Held while a campaign begins, so that none begins on a candidate that is being closed. */
     private final Object begins = new Object();
+
+    /** Completes when there is no reason any more to warn that the candidate does not campaign. */
+    private final CompletableFuture<Boolean> campaignExpected = new CompletableFuture<>();
 
     private final Set<Observer> observers = ConcurrentHashMap.newKeySet();
 
@@ -106,6 +118,30 @@ public final class ElectionDriver {
         return millis * 1_000_000;
     }
 
+    /** Logs a warning if no campaign begins soon. A listener alone makes no candidate campaign, and that surprises. */
+    public void expectCampaign() {
+        loop.scheduler().execute(() -> {
+            if (!campaignExpected.isDone()) {
+                Scheduler.Timer warning = loop.scheduler().schedule(CAMPAIGN_EXPECTED_NANOS, this::warnOfNoCampaign);
+                campaignExpected.thenRun(() -> loop.scheduler().execute(warning::cancel));
+            }
+        });
+    }
+
+    private void warnOfNoCampaign() {
+        LOG.warn(
+                "candidate-does-not-campaign election={} candidate={} consequence=\"{}\" remedy=\"{}\"",
+                LogText.word(options.name()),
+                LogText.word(options.candidate()),
+                "it does not lead, so its listener is not called",
+                "after join(), call runInEveryTerm, runWhileLeading, lead or schedule");
+    }
+
+    /** A campaign has begun, or will begin by itself. */
+    public void willCampaign() {
+        campaignExpected.complete(true);
+    }
+
     public ElectionOptions options() {
         return options;
     }
@@ -135,7 +171,7 @@ public final class ElectionDriver {
 
     /** Unless the caller has taken charge of the end of the JVM. */
     public void keepJvmAliveUntil(CompletableFuture<?> end) {
-        if (options.leavesAtShutdown()) {
+        if (options.leavesAtShutdown() && !Compatibility.isEarlier()) {
             runtime.keepJvmAliveUntil(end);
         }
     }
@@ -186,6 +222,7 @@ public final class ElectionDriver {
             requireOpen();
             runtime.requireOpen(store);
             candidate.campaign(campaign, waits);
+            willCampaign();
         }
     }
 
@@ -274,6 +311,7 @@ public final class ElectionDriver {
             closed = closing;
             last = candidate.campaign();
         }
+        campaignExpected.complete(false);
         observers.forEach(Observer::close);
         leaveForGood(last)
                 .runAfterBoth(closeWork.get(), () -> {})

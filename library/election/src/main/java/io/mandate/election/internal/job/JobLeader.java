@@ -159,10 +159,12 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         }
         ownRun.decided(taken);
         records.write(taken, written -> {
-            if (written) {
-                step();
-            } else {
+            if (!written) {
                 read();
+            } else if (job.settings().dropsLateSlots()) {
+                rules.withoutLateSlots(stored(), now).ifPresentOrElse(first -> first.accept(this), this::step);
+            } else {
+                step();
             }
         });
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param timeLimit of one run; empty for none
  * @param initialDelay counts from when {@code ready} has completed
+ * @param dropsLateSlots whether a term begins as on 1230f2af
  */
 public record ScheduleSettings(
         JobKeys keys,
@@ -20,7 +21,8 @@ public record ScheduleSettings(
         Duration initialDelay,
         CompletionStage<?> ready,
         boolean enabled,
-        boolean spread) {
+        boolean spread,
+        boolean dropsLateSlots) {
     private static final Duration TIME_LIMIT_MIN = Duration.ofMillis(1);
 
     public ScheduleSettings {

@@ -65,6 +65,9 @@ public final class Schedules {
         ScheduleDriver started =
                 settings.spread() ? startSpread(settings, work) : campaign().start(settings, work, () -> release(name));
         names.add(name);
+        if (!settings.spread()) {
+            election.willCampaign();
+        }
         return started;
     }
 

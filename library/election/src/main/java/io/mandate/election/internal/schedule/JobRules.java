@@ -196,6 +196,19 @@ public final class JobRules {
         return next.isAfter(now) ? new JobStep.Rest(next) : missed(job, now).orElse(new JobStep.Begin(next, 1, false));
     }
 
+    /** Returns the step by which 1230f2af begins a term: with {@link MissedRuns#SKIP}, no late slot runs. */
+    public Optional<JobStep> withoutLateSlots(JobRecord job, Instant now) {
+        Progress progress = job.progress();
+        if (policy.missedRuns() != MissedRuns.SKIP || !next(progress).isBefore(now)) {
+            return Optional.empty();
+        }
+        // The first run of a fixed delay is not late.
+        return delayed
+                ? Optional.of(silently(job.with(progress.from(progress.through(), now))))
+                        .filter(step -> job.totals().last().isPresent() || !policy.startsAtOnce())
+                : skip(job, now, 0, Reason.MISSED);
+    }
+
     private static JobStep silently(JobRecord changed) {
         return new JobStep.Note(changed, Optional.empty(), Optional.empty());
     }

@@ -29,7 +29,11 @@ record Program(String name, List<String> lines) {
 
     static final String TODAY = "today";
 
-    private static final Pattern DIFFERENCE = Pattern.compile("difference \".+\": today as (\\w+)");
+    /** Today's build with the setting that gives the behaviour of 1230f2af. */
+    static final String TODAY_AS_EARLIER = "as_earlier";
+
+    private static final Pattern DIFFERENCE =
+            Pattern.compile("difference \".+\": today as (\\w+)(, or by the setting as 1230f2af)?");
     private static final Pattern OF_RELEASE = Pattern.compile(" +(\\w+): (.+)");
     private static final String SETTING = "with ";
 
@@ -46,6 +50,13 @@ record Program(String name, List<String> lines) {
             }
         }
         return programs;
+    }
+
+    /** Those on which the setting has an effect. */
+    static List<Program> withSetting() throws IOException {
+        return all().stream()
+                .filter(program -> !program.expectedOf(TODAY).equals(program.expectedOf(TODAY_AS_EARLIER)))
+                .toList();
     }
 
     /** Today's jars, and those of the libraries that the programs use. */
@@ -84,7 +95,8 @@ record Program(String name, List<String> lines) {
             Matcher ofRelease = OF_RELEASE.matcher(line);
             if (difference.matches()) {
                 assertThat(difference.group(1)).as(line).isIn(RELEASES);
-                followed = build.equals(TODAY) ? difference.group(1) : build;
+                boolean bySetting = build.equals(TODAY_AS_EARLIER) && difference.group(2) != null;
+                followed = RELEASES.contains(build) ? build : bySetting ? RELEASES.get(0) : difference.group(1);
             } else if (ofRelease.matches()) {
                 if (ofRelease.group(1).equals(followed)) {
                     expected.add(ofRelease.group(2));
@@ -97,12 +109,14 @@ record Program(String name, List<String> lines) {
     }
 
     /** Runs the program as a process, and returns its output, followed by a line with its exit status. */
-    List<String> run(List<String> classPath, String url, Path log) throws IOException, InterruptedException {
+    List<String> run(String build, List<String> classPath, String url, Path log)
+            throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process process = new ProcessBuilder(
                         java,
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
+                        "-Dmandate.behave-like=" + (build.equals(TODAY_AS_EARLIER) ? RELEASES.get(0) : ""),
                         "-cp",
                         String.join(File.pathSeparator, classPath),
                         className(),

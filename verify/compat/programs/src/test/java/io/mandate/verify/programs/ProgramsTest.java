@@ -46,6 +46,12 @@ class ProgramsTest {
     }
 
     @ParameterizedTest(name = "{0}")
+    @MethodSource("io.mandate.verify.programs.Program#withSetting")
+    void oneSettingGivesTheEarlierBehaviour(Program program) throws Exception {
+        check(program, Program.TODAY_AS_EARLIER, Path.of("target/classes"), Program.jars());
+    }
+
+    @ParameterizedTest(name = "{0}")
     @MethodSource("io.mandate.verify.programs.Program#all")
     @Tag("long")
     void theReleasesPrintWhatIsExpected(Program program, @TempDir Path classes) throws Exception {
@@ -68,7 +74,7 @@ class ProgramsTest {
         classPath.addAll(jars);
         Path log = Files.createDirectories(Path.of("target/logs")).resolve(user + ".log");
 
-        List<String> printed = program.run(classPath, postgres.getJdbcUrl(user, "postgres"), log);
+        List<String> printed = program.run(build, classPath, postgres.getJdbcUrl(user, "postgres"), log);
 
         System.out.println("The log of " + program + " on " + build + ":\n" + Files.readString(log));
         assertThat(String.join("\n", printed))
