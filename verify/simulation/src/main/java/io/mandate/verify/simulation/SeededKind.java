@@ -10,6 +10,7 @@ import io.mandate.verify.simulation.lock.LockSimulation;
 import io.mandate.verify.simulation.partition.PartitionSimulation;
 import io.mandate.verify.simulation.partition.PlantedPartitionFault;
 import io.mandate.verify.simulation.raft.RaftSimulation;
+import io.mandate.verify.simulation.schedule.RolloutSimulation;
 import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import io.mandate.verify.simulation.shared.Outcome;
 import io.mandate.verify.simulation.shared.Trace;
@@ -31,6 +32,7 @@ enum SeededKind {
     EMULATED,
     LOCKS,
     SCHEDULES,
+    ROLLOUTS,
     CHANGES,
     PARTITIONS,
     LOAD,
@@ -105,6 +107,7 @@ enum SeededKind {
             case PARTITIONS, EARLY_PARTITIONS -> partitions(seed, fault, trace);
             case LOCKS -> of(new LockSimulation(seed, trace).run().outcome());
             case SCHEDULES -> of(new ScheduleSimulation(seed, trace).run().outcome());
+            case ROLLOUTS -> of(new RolloutSimulation(seed, trace).run().outcome());
             case CHANGES -> of(new ChangeSimulation(seed, trace).run().outcome());
             case LOAD -> of(new LoadSimulation(seed, trace).run().outcome());
             case RAFT -> raft(seed, trace);

@@ -4,6 +4,7 @@ import io.mandate.verify.simulation.change.ChangeSimulation;
 import io.mandate.verify.simulation.election.ElectionSimulation;
 import io.mandate.verify.simulation.load.LoadSimulation;
 import io.mandate.verify.simulation.lock.LockSimulation;
+import io.mandate.verify.simulation.schedule.RolloutSimulation;
 import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -42,7 +43,27 @@ public enum PlantedLibraryMistake {
             ScheduleSimulation.class, "internal.job.ScheduledRun", "isStuck", Mistakes.AlwaysFalse.class, "J2"),
     /** A term is released while a run is being claimed or recorded. */
     HAND_OVER_CUTS_OFF_A_RUN(
-            ScheduleSimulation.class, "internal.job.JobLeader", "isBusy", Mistakes.AlwaysFalse.class, "J5"),
+            RolloutSimulation.class, "internal.job.JobLeader", "isBusy", Mistakes.AlwaysFalse.class, "Drain"),
+    NEW_SCHEDULE_APPLIES_TO_THE_PAST(
+            RolloutSimulation.class,
+            "internal.schedule.JobRules",
+            "changesSchedule",
+            Mistakes.AlwaysFalse.class,
+            "Past"),
+    /** Work that returns early at its interruption counts as done. */
+    INTERRUPTED_RUN_HAS_SUCCEEDED(
+            RolloutSimulation.class,
+            "internal.work.InterruptibleRun",
+            "hasHeededInterruption",
+            Mistakes.AlwaysFalse.class,
+            "Lost"),
+    /** Work that commits in spite of its interruption counts as failed. */
+    COMMITTED_RUN_HAS_FAILED(
+            RolloutSimulation.class,
+            "internal.work.InterruptibleRun",
+            "hasHeededInterruption",
+            Mistakes.AlwaysTrue.class,
+            "Twice"),
     /** An observer ends a lease as soon as it has seen its connection closed twice. */
     NO_GRACE(
             EarlyTakeOverSimulationTest.Emulated.class,
