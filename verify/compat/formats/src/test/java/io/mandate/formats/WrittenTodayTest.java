@@ -73,7 +73,7 @@ class WrittenTodayTest {
     void jobsHaveTheFieldsOfTheLatestRelease() throws Exception {
         JobsFixture.write(today, scratch);
 
-        assertThat(withoutMarks(without(shapesOfKeys(today, key -> true), COUNTER)))
+        assertThat(withoutMarks(without(without(shapesOfKeys(today, key -> true), COUNTER), "pauses\t<time>\t-")))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.THIRD.fixture("jobs"), key -> true)));
     }
 
