@@ -115,6 +115,18 @@ class InterruptedRunTest {
     }
 
     @Test
+    void aJobThatIsAlwaysBehindDoesNotPutOffAHandOverForEver() {
+        fleet.join("light")
+                .schedule(VirtualFleet.SECONDLY)
+                .missedRuns(MissedRuns.LATEST)
+                .start(fleet.slowWork("bill", Duration.ofMillis(2_500)));
+        fleet.at(10, () -> fleet.start(fleet.join("heavy", builder -> builder.weight(2)), "", VirtualFleet.SECONDLY));
+        fleet.runUntil(60);
+
+        assertThat(fleet.runs).last().extracting(VirtualFleet.Run::candidate).isEqualTo("heavy");
+    }
+
+    @Test
     void jobsWithTheSameSlotHaveDifferentOperationIdsAndTheirOwnLogContext() {
         Election election = fleet.join("a");
         for (String job : List.of("bill", "remind")) {

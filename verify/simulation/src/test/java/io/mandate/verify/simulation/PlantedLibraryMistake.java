@@ -45,11 +45,7 @@ public enum PlantedLibraryMistake {
     HAND_OVER_CUTS_OFF_A_RUN(
             RolloutSimulation.class, "internal.job.JobLeader", "isBusy", Mistakes.AlwaysFalse.class, "Drain"),
     NEW_SCHEDULE_APPLIES_TO_THE_PAST(
-            RolloutSimulation.class,
-            "internal.schedule.JobRules",
-            "changesSchedule",
-            Mistakes.AlwaysFalse.class,
-            "Past"),
+            RolloutSimulation.class, "internal.schedule.OwnSchedule", "isInForce", Mistakes.AlwaysTrue.class, "Past"),
     /** Work that returns early at its interruption counts as done. */
     INTERRUPTED_RUN_HAS_SUCCEEDED(
             RolloutSimulation.class,

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  *   <tr><td>Following</td><td>none</td><td>term began</td><td>Leading</td><td></td></tr>
  *   <tr><td>Leading</td><td>all</td><td>outranked</td><td>Outranked</td><td></td></tr>
  *   <tr><td>Outranked</td><td>all</td><td>tick: the term has its minimum length</td><td>Finishing</td><td></td></tr>
- *   <tr><td>Finishing</td><td>those that were due; all while a job owes one of those</td>
+ *   <tr><td>Finishing</td><td>those that were due; all while another job owes one of those</td>
  *   <td>tick: no job reads or runs</td><td>Resigning</td><td>resign</td></tr>
  *   <tr><td>Outranked, Finishing</td><td></td><td>no longer outranked</td><td>Leading</td><td></td></tr>
  *   <tr><td>Leading, Outranked, Finishing</td><td></td><td>asked to finish</td><td>Resigning</td><td></td></tr>
@@ -98,7 +98,11 @@ public final class HandOver {
         if (closing.contains(job)) {
             return false;
         } else if (state instanceof State.Finishing finishing) {
-            return !due.isAfter(finishing.since) || any(activity -> activity.owes(finishing.since));
+            // A job that asks has often just read or written its record, and must not count as a reason for itself.
+            return !due.isAfter(finishing.since)
+                    || jobs.entrySet().stream()
+                            .anyMatch(other -> !other.getKey().equals(job)
+                                    && other.getValue().owes(finishing.since));
         } else if (state instanceof State.Resigning) {
             return any(activity -> activity.kind() == Kind.STUCK);
         }

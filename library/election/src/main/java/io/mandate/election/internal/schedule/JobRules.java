@@ -10,15 +10,10 @@ import io.mandate.election.Schedule;
 import io.mandate.election.SkippedSlots;
 import io.mandate.election.SkippedSlots.Reason;
 import io.mandate.election.internal.schedule.Control.Pause;
-import io.mandate.election.internal.schedule.JobRecord.Holder;
 import io.mandate.election.internal.schedule.JobRecord.Progress;
 import io.mandate.election.internal.schedule.JobRecord.Repeat;
-import io.mandate.election.internal.schedule.JobRecord.Stretch;
-import io.mandate.election.internal.schedule.JobRecord.Totals;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -45,17 +40,14 @@ public final class JobRules {
 
     private final JobPolicy policy;
     private final Schedule schedule;
-    private final String text;
+    private final OwnSchedule own;
     private final boolean delayed;
-    /** Whether another schedule with other slots can have the same text. */
-    private final boolean ambiguous;
 
     public JobRules(JobPolicy policy) {
         this.policy = policy;
         this.schedule = policy.schedule();
-        this.text = ScheduleText.of(schedule);
+        this.own = new OwnSchedule(policy);
         this.delayed = schedule instanceof Schedule.FixedDelay;
-        this.ambiguous = !delayed && ScheduleText.slotsOf(text).isEmpty();
     }
 
     /**
@@ -66,7 +58,7 @@ public final class JobRules {
      */
     public JobRecord current(Optional<JobRecord> stored, Optional<SlotRecord> slot, Instant since, Instant now) {
         Optional<SlotRecord> believed = slot.filter(claim -> isBelieved(claim.slot(), now));
-        JobRecord job = stored.map(this::identified).orElseGet(() -> created(believed, since));
+        JobRecord job = stored.map(own::identified).orElseGet(() -> own.created(believed, since));
         Progress known = job.progress();
         Progress progress = believed.filter(claim -> claim.slot().isAfter(known.through()))
                 .map(claim -> after(known, claim, now))
@@ -74,29 +66,6 @@ public final class JobRules {
         Optional<JobRun> claimed =
                 progress.running().filter(run -> run.requested() || !run.slot().isAfter(progress.through()));
         return job.with(progress.withRunning(claimed));
-    }
-
-    /** The next slot of the record tells two schedules with the same text apart. */
-    private JobRecord identified(JobRecord job) {
-        boolean other = ambiguous
-                && !changesSchedule(job)
-                && !withNext(job).progress().next().equals(job.progress().next());
-        return other ? job.scheduledBy("other slots, " + text) : job;
-    }
-
-    /** @param claim of 1230f2af, which keeps no other record. If it is no slot of this schedule, this one is new */
-    private JobRecord created(Optional<SlotRecord> claim, Instant since) {
-        Instant first = schedule instanceof Schedule.FixedDelay fixed && policy.startsAtOnce()
-                ? since.minus(fixed.delay())
-                : since;
-        Progress progress = Progress.since(claim.isPresent() ? Instant.EPOCH.minusNanos(1) : first);
-        if (!delayed
-                && claim.map(SlotRecord::slot)
-                        .filter(slot -> !following(slot.minusNanos(1)).equals(slot))
-                        .isPresent()) {
-            progress = progress.withStretches(List.of(new Stretch(ScheduleText.NONE, since)));
-        }
-        return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE);
     }
 
     private static Progress after(Progress known, SlotRecord claim, Instant now) {
@@ -112,43 +81,17 @@ public final class JobRules {
 
     /** The job in the hands of a term, whose schedule is in force from now on. */
     public JobRecord taken(JobRecord job, String election, long token, Instant now) {
-        return adopted(job, now).heldBy(election, token);
+        return own.adopted(job, now).heldBy(election, token);
     }
 
     /** Whether the schedule that is in force is another one than this candidate's. */
     public boolean changesSchedule(JobRecord job) {
-        return !job.holder().schedule().equals(text);
-    }
-
-    private JobRecord adopted(JobRecord job, Instant now) {
-        // A stretch that ends in the future is that of a wrong clock.
-        Instant believed = now.plus(policy.clockTolerance());
-        List<Stretch> stretches = new ArrayList<>();
-        job.progress()
-                .stretches()
-                .forEach(each -> stretches.add(new Stretch(each.schedule(), earlier(each.until(), believed))));
-        if (changesSchedule(job)) {
-            String former = job.holder().schedule();
-            String known = ScheduleText.slotsOf(former).isPresent()
-                    ? former
-                    : job.progress().next().map(ScheduleText::only).orElse(ScheduleText.NONE);
-            stretches.add(
-                    new Stretch(known, stretches.stream().map(Stretch::until).reduce(now, Times::later)));
-        }
-        return withNext(job.scheduledBy(text).with(job.progress().withStretches(stretches)));
+        return !own.isInForce(job);
     }
 
     /** The job with its next slot, as it is to be stored; unchanged if another schedule is in force. */
     public JobRecord withNext(JobRecord job) {
-        if (changesSchedule(job)) {
-            return job;
-        }
-        Progress tidy = timetable(job.progress()).tidied();
-        Optional<Instant> begun = tidy.running().filter(run -> !run.requested()).map(JobRun::slot);
-        Optional<Instant> next = delayed && begun.isPresent()
-                ? Optional.empty()
-                : Optional.of(next(tidy.from(later(tidy.through(), begun.orElse(tidy.through())), tidy.idleSince())));
-        return job.with(tidy.withNext(next));
+        return own.withNext(job);
     }
 
     private Timetable timetable(Progress progress) {
@@ -161,7 +104,7 @@ public final class JobRules {
 
     /** Since when, or from when on, the job needs a leader if this candidate took it now; empty while it is paused. */
     public Optional<Instant> dueAt(JobRecord job, Instant now) {
-        Progress progress = adopted(job, now).progress();
+        Progress progress = own.adopted(job, now).progress();
         return progress.running()
                 .map(JobRun::began)
                 .or(() -> job.control().requested())

@@ -1,0 +1,97 @@
+package io.mandate.election.internal.schedule;
+
+import static io.mandate.election.internal.schedule.Times.earlier;
+import static io.mandate.election.internal.schedule.Times.later;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.Schedule;
+import io.mandate.election.internal.schedule.JobRecord.Holder;
+import io.mandate.election.internal.schedule.JobRecord.Progress;
+import io.mandate.election.internal.schedule.JobRecord.Stretch;
+import io.mandate.election.internal.schedule.JobRecord.Totals;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Puts the schedule of this candidate into the record of a job, which may have another one. Pure and immutable. */
+final class OwnSchedule {
+    private final JobPolicy policy;
+    private final Schedule schedule;
+    private final String text;
+    private final boolean delayed;
+    /** Whether a schedule with other slots can have the same text. */
+    private final boolean ambiguous;
+
+    OwnSchedule(JobPolicy policy) {
+        this.policy = policy;
+        this.schedule = policy.schedule();
+        this.text = ScheduleText.of(schedule);
+        this.delayed = schedule instanceof Schedule.FixedDelay;
+        this.ambiguous = !delayed && ScheduleText.slotsOf(text).isEmpty();
+    }
+
+    boolean isInForce(JobRecord job) {
+        return job.holder().schedule().equals(text);
+    }
+
+    /**
+     * Returns the record of a job that has none.
+     *
+     * @param claim of 1230f2af, which keeps no other record. If it is no slot of this schedule, this one is new
+     */
+    JobRecord created(Optional<SlotRecord> claim, Instant since) {
+        Instant first = schedule instanceof Schedule.FixedDelay fixed && policy.startsAtOnce()
+                ? since.minus(fixed.delay())
+                : since;
+        Progress progress = Progress.since(claim.isPresent() ? Instant.EPOCH.minusNanos(1) : first);
+        if (!delayed
+                && claim.map(SlotRecord::slot)
+                        .filter(slot -> !schedule.next(slot.minusNanos(1), slot).equals(slot))
+                        .isPresent()) {
+            progress = progress.withStretches(List.of(new Stretch(ScheduleText.NONE, since)));
+        }
+        return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE);
+    }
+
+    /** The next slot of the record tells two schedules with the same text apart. */
+    JobRecord identified(JobRecord job) {
+        boolean other = ambiguous
+                && isInForce(job)
+                && !withNext(job).progress().next().equals(job.progress().next());
+        return other ? job.scheduledBy("other slots, " + text) : job;
+    }
+
+    /** Returns the job with this schedule in force from now on. What the former one still owes becomes a stretch. */
+    JobRecord adopted(JobRecord job, Instant now) {
+        // A stretch that ends in the future is that of a wrong clock.
+        Instant believed = now.plus(policy.clockTolerance());
+        List<Stretch> stretches = new ArrayList<>();
+        job.progress()
+                .stretches()
+                .forEach(each -> stretches.add(new Stretch(each.schedule(), earlier(each.until(), believed))));
+        if (!isInForce(job)) {
+            String former = job.holder().schedule();
+            String known = ScheduleText.slotsOf(former).isPresent()
+                    ? former
+                    : job.progress().next().map(ScheduleText::only).orElse(ScheduleText.NONE);
+            stretches.add(
+                    new Stretch(known, stretches.stream().map(Stretch::until).reduce(now, Times::later)));
+        }
+        return withNext(job.scheduledBy(text).with(job.progress().withStretches(stretches)));
+    }
+
+    /** The job with its next slot, as it is to be stored; unchanged if another schedule is in force. */
+    JobRecord withNext(JobRecord job) {
+        if (!isInForce(job)) {
+            return job;
+        }
+        Progress tidy = new Timetable(schedule, job.progress()).tidied();
+        Optional<Instant> begun = tidy.running().filter(run -> !run.requested()).map(JobRun::slot);
+        Instant through = later(tidy.through(), begun.orElse(tidy.through()));
+        Optional<Instant> next = delayed && begun.isPresent()
+                ? Optional.empty()
+                : Optional.of(new Timetable(schedule, tidy.from(through, tidy.idleSince())).next());
+        return job.with(tidy.withNext(next));
+    }
+}
