@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     private Duration grace = Duration.ZERO;
     private int priority;
     private int weight;
+    private OptionalInt essentialWeight = OptionalInt.empty();
     private Optional<Duration> holdLimit = Optional.empty();
     private Duration drainTimeout = ElectionOptions.DRAIN_TIMEOUT_DEFAULT;
     private boolean releasesWhenDrainTimesOut;
@@ -112,10 +114,25 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * How much work this candidate has, 0 to {@value CandidacyOptions#WEIGHT_MAX}; 0 by default. It counts only among
      * candidates with {@linkplain Election#schedule schedules} or {@linkplain Election#runInEveryTerm work for every
      * term}, and there before the priority: a leader hands over to one with a larger weight, as soon as none of its
-     * runs is under way. Set it if some instances have only a part of the work. The Spring Boot starter does so.
+     * runs is under way. Set it if some instances have only a part of the work.
      */
     public ElectionBuilder weight(int weight) {
         this.weight = weight;
+        this.essentialWeight = OptionalInt.empty();
+        return this;
+    }
+
+    /**
+     * Sets a {@linkplain #weight(int) weight} of which only a part counts before the priority. Among the candidates
+     * whose essential part is as large as that of the heaviest, the priority decides, and then the weight. That holds
+     * while all candidates with a weight use this method, as those of the Spring Boot starter do.
+     *
+     * @param essential 0 to {@code weight}: the work that runs nowhere unless this candidate leads. A job is not
+     *     essential, because it asks for a turn
+     */
+    public ElectionBuilder weight(int weight, int essential) {
+        this.weight = weight;
+        this.essentialWeight = OptionalInt.of(essential);
         return this;
     }
 
@@ -234,6 +251,7 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
                         candidateName,
                         priority,
                         weight,
+                        essentialWeight,
                         drainTimeout,
                         releasesWhenDrainTimesOut,
                         historyLength,

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -54,8 +55,9 @@ final class TranscriptHost {
         this.log = log;
         SplittableRandom random = new SplittableRandom(number);
         this.session = new Session(SessionOptions.of(Duration.ofMillis(TTL_MILLIS), 0.01), random);
-        this.candidacy =
-                new Candidacy(new CandidacyOptions("billing", number, priority, 10_000 * 1_000_000L, ""), random);
+        this.candidacy = new Candidacy(
+                new CandidacyOptions("billing", number, priority, OptionalInt.empty(), 10_000 * 1_000_000L, ""),
+                random);
         store.watch(key -> time.plan(
                 ANSWER_MILLIS,
                 () -> receive(() -> {

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>Waiting</td><td>resign, or hold off</td><td>Leaving</td><td>remove</td></tr>
  *   <tr><td>Leading</td><td>resign, or looked: a candidate of higher priority waits</td><td>Finishing</td><td>ask to
  *   finish</td></tr>
- *   <tr><td>Leading</td><td>looked: a turn is asked for, or a larger weight waits</td><td>Leading</td>
+ *   <tr><td>Leading</td><td>looked: a turn is asked for, or a better rank waits</td><td>Leading</td>
  *   <td>outranked</td></tr>
  *   <tr><td>Leading, Finishing</td><td>work returned</td><td>Leaving</td><td>end term: resigned; remove</td></tr>
  *   <tr><td>Leading, Finishing</td><td>lease ended</td><td>Draining</td><td>end term</td></tr>
@@ -340,6 +340,7 @@ public final class Candidacy {
         private void lead(QueueEntry entry, List<Entry> candidates) {
             transition(new State.Leading(entry));
             outranked = false;
+            precedence.leads(entry, now);
             effects.add(new CandidacyEffect.Watch(
                     precedence.isEndless() ? CandidateKeys.prefix(options.election()) : entry.key()));
             effects.add(new CandidacyEffect.BeginTerm(entry.creation(), entry.lease()));

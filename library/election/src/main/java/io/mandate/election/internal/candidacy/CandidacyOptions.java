@@ -1,6 +1,7 @@
 package io.mandate.election.internal.candidacy;
 
 import io.mandate.election.internal.queue.CandidateKeys;
+import java.util.OptionalInt;
 
 /**
  * The settings of a candidacy.
@@ -8,10 +9,17 @@ import io.mandate.election.internal.queue.CandidateKeys;
  * @param election the election's name; its keys begin with it and a slash
  * @param candidacyId distinguishes the candidates of one process and lease; never used again in this process
  * @param priority 0 to {@value #PRIORITY_MAX}: a leader hands over to a waiting candidate with a higher one
+ * @param essentialWeight the part of the weight that counts before the priority; empty for all of it
  * @param pollNanos how often to look without a notification: the longest delay after a lost one
  * @param processMark by which a successor on this host recognises the keys; empty for none
  */
-public record CandidacyOptions(String election, long candidacyId, int priority, long pollNanos, String processMark) {
+public record CandidacyOptions(
+        String election,
+        long candidacyId,
+        int priority,
+        OptionalInt essentialWeight,
+        long pollNanos,
+        String processMark) {
     /** The highest priority. */
     public static final int PRIORITY_MAX = 100;
 

@@ -99,6 +99,7 @@ public final class ElectionDriver {
                 options.name(),
                 CANDIDACIES.incrementAndGet(),
                 options.priority(),
+                options.essentialWeight(),
                 pollNanos,
                 loop.predecessors().ownMark());
         this.candidate = new Candidate(loop, settings, candidacy, history);

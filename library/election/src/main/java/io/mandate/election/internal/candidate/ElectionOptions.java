@@ -5,6 +5,7 @@ import io.mandate.election.internal.candidacy.CandidacyOptions;
 import io.mandate.election.internal.history.TermHistory;
 import io.mandate.election.internal.queue.Names;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /** The settings of one candidate, validated. */
 public record ElectionOptions(
@@ -12,6 +13,7 @@ public record ElectionOptions(
         String candidate,
         int priority,
         int weight,
+        OptionalInt essentialWeight,
         Duration drainTimeout,
         boolean releasesWhenDrainTimesOut,
         int historyLength,
@@ -33,6 +35,10 @@ public record ElectionOptions(
         if (weight < 0 || weight > CandidacyOptions.WEIGHT_MAX) {
             throw new IllegalArgumentException("a weight of " + weight + " is not between 0 and "
                     + CandidacyOptions.WEIGHT_MAX + ": count the kinds of work that this candidate has");
+        }
+        if (essentialWeight.orElse(0) < 0 || essentialWeight.orElse(0) > weight) {
+            throw new IllegalArgumentException("an essential weight of " + essentialWeight.orElse(0)
+                    + " is not between 0 and " + weight + ": it is a part of the weight");
         }
         if (drainTimeout.isNegative() || drainTimeout.compareTo(DRAIN_TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException("a drain timeout of " + drainTimeout + " is not between 0 and "
@@ -58,12 +64,28 @@ public record ElectionOptions(
 
     ElectionOptions withoutHistory() {
         return new ElectionOptions(
-                name, candidate, priority, weight, drainTimeout, releasesWhenDrainTimesOut, 0, leavesAtShutdown);
+                name,
+                candidate,
+                priority,
+                weight,
+                essentialWeight,
+                drainTimeout,
+                releasesWhenDrainTimesOut,
+                0,
+                leavesAtShutdown);
     }
 
     ElectionOptions ofMove(String election) {
         return new ElectionOptions(
-                election, candidate, CandidacyOptions.PRIORITY_MAX, 0, drainTimeout, false, 0, leavesAtShutdown);
+                election,
+                candidate,
+                CandidacyOptions.PRIORITY_MAX,
+                0,
+                OptionalInt.empty(),
+                drainTimeout,
+                false,
+                0,
+                leavesAtShutdown);
     }
 
     ElectionOptions ofJob(String election, int itsWeight) {
@@ -72,6 +94,7 @@ public record ElectionOptions(
                 candidate,
                 0,
                 itsWeight,
+                OptionalInt.empty(),
                 drainTimeout,
                 releasesWhenDrainTimesOut,
                 historyLength,

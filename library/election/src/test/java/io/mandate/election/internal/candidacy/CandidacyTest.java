@@ -10,6 +10,7 @@ import io.mandate.election.internal.time.Moment;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,7 @@ class CandidacyTest {
     private final Candidacy candidacy = new Candidacy(options(0), new SplittableRandom(1));
 
     private static CandidacyOptions options(int priority) {
-        return new CandidacyOptions("billing", 7, priority, 10_000 * MILLI, "");
+        return new CandidacyOptions("billing", 7, priority, OptionalInt.empty(), 10_000 * MILLI, "");
     }
 
     private static HeldLease lease(long id) {

@@ -2,6 +2,8 @@ package io.mandate.election.internal.candidacy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,8 +18,15 @@ class RankTest {
         "0,0,true,-t0-p100"
     })
     void aKeyHasItsRank(int priority, int weight, boolean turn, String suffix) {
-        Rank rank = new Rank(priority, weight, turn);
+        Rank rank = new Rank(priority, weight, OptionalInt.empty(), turn);
         assertThat(rank.suffix()).isEqualTo(suffix);
         assertThat(Rank.of("shop-w9-p9/abc-7-1" + suffix)).isEqualTo(rank);
+    }
+
+    @Test
+    void theEssentialPartStandsBeforeWhatEarlierReleasesRead() {
+        Rank rank = new Rank(7, 3, OptionalInt.of(0), true);
+        assertThat(rank.suffix()).isEqualTo("-n0-w3-t7-p100");
+        assertThat(Rank.of("shop/abc-7-1" + rank.suffix())).isEqualTo(rank);
     }
 }

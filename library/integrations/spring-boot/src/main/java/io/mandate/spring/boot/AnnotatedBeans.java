@@ -119,7 +119,12 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                         LeaderOnly.class, method, "nothing would stop the bean", "Annotate the class.");
             }
             interception.requireOfLeader(name, type, method);
-            candidate(annotation.election()).work().add(name + "." + method.getName());
+            LeaderWork work = candidate(annotation.election()).work();
+            if (isEssential(method)) {
+                work.addEssential(name + "." + method.getName());
+            } else {
+                work.add(name + "." + method.getName());
+            }
         });
         annotated(type, method -> WithLockAdvisor.annotation(method, type))
                 .keySet()
@@ -132,6 +137,13 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 .keySet()
                 .forEach(method -> listeners.add(name + "." + method.getName()));
         jobs(type).forEach((method, annotation) -> addJob(name, type, method, annotation));
+    }
+
+    /** A job can ask for a turn, and a listener may only want to know when its instance leads. */
+    private static boolean isEssential(Method method) {
+        return !AnnotatedElementUtils.hasAnnotation(method, LeaderScheduled.class)
+                && !LeaderOnlyAdvisor.listensFor(LeadershipGainedEvent.class, method)
+                && !LeaderOnlyAdvisor.listensFor(LeadershipLostEvent.class, method);
     }
 
     /** Null for other methods. */
@@ -176,7 +188,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         if (!isProxied || Lifecycle.class.isAssignableFrom(type)) {
             Interception.requireSynchronousLifecycle((Lifecycle) singleton(name));
             candidate(annotation.election()).add((Lifecycle) singleton(name));
-            candidate(annotation.election()).work().add(name);
+            candidate(annotation.election()).work().addEssential(name);
             // So the candidate stops the bean before Spring does.
             beans.registerDependentBean(name, beans.getBeanNamesForType(ApplicationCandidates.class)[0]);
         }

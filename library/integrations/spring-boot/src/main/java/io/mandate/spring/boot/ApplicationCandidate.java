@@ -85,7 +85,7 @@ public final class ApplicationCandidate {
         return work;
     }
 
-    /** An instance that has more of the leader's work leads before one that has less. */
+    /** Among equal priorities, an instance that has more of the leader's work leads before one that has less. */
     private int weight() {
         return work.size()
                 + (int) jobs.stream().filter(LeaderJob::needsThisElection).count();
@@ -107,7 +107,8 @@ public final class ApplicationCandidate {
     void start(Elections elections) {
         Election joined;
         try {
-            joined = elections.named(name).weight(weight()).join();
+            joined =
+                    elections.named(name).weight(weight(), work.essentialSize()).join();
         } catch (IllegalArgumentException refused) {
             throw new MandateConfigurationException(
                     refused, "Correct the properties mandate.* of election '" + name + "'.");

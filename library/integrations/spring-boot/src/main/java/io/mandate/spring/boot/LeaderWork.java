@@ -40,6 +40,7 @@ final class LeaderWork {
     private final String election;
     private final String key;
     private final Set<String> names = new ConcurrentSkipListSet<>();
+    private final Set<String> essential = new ConcurrentSkipListSet<>();
     private volatile @Nullable LeaseStore store;
 
     LeaderWork(String election) {
@@ -52,8 +53,18 @@ final class LeaderWork {
         names.add(name);
     }
 
+    /** Adds work for which this instance leads before one with a higher priority. */
+    void addEssential(String name) {
+        add(name);
+        essential.add(name);
+    }
+
     int size() {
         return names.size();
+    }
+
+    int essentialSize() {
+        return essential.size();
     }
 
     void shareIn(LeaseStore shared) {

@@ -34,6 +34,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
 
 @Tag("integration")
 @Timeout(120)
@@ -74,6 +75,33 @@ class JobsTest {
         instances.leader("");
 
         Journal.await(instances.start("", LeaderAnnotationsTest.Own.class), "start own");
+    }
+
+    static class Pager {
+        @EventListener
+        void page(LeadershipGainedEvent event) {}
+    }
+
+    static class LeadersPager {
+        @LeaderOnly
+        @EventListener
+        void page(LeadershipLostEvent event) {}
+    }
+
+    @Test
+    void moreListenersDecideOnlyAmongEqualPriorities() {
+        instances.leader("", Ticks.class);
+        awaitRun(instances.start("", Ticks.class, Pager.class, LeadersPager.class));
+
+        awaitRun(instances.start("mandate.priority=100", Ticks.class));
+    }
+
+    @Test
+    void oneMoreBeanOrMethodBeatsAPriority() {
+        instances.leader("mandate.priority=100");
+
+        instances.leader("mandate.priority=50", LeaderAnnotationsTest.Own.class);
+        instances.leader("", LeaderAnnotationsTest.Own.class, LeaderAnnotationsTest.Methods.class);
     }
 
     @Test

@@ -1,0 +1,43 @@
+package io.mandate.election.internal.candidacy;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The order of the endless campaigns in one queue. A candidate <em>has the work</em> if the essential part of its
+ * weight is as large as that of the heaviest candidate. Those that have the work come first, by priority and then by
+ * weight. The others follow, by weight and then by priority. So with equal priorities the heaviest candidate leads.
+ *
+ * <p>No candidate has the work while any key has a weight without an essential part. That key may be of 771cf597, which
+ * goes by weights first, and two candidates with different orders could give way to each other for ever.
+ */
+final class Ranking {
+    private static final Comparator<Rank> BY_PRIORITY =
+            Comparator.comparingInt(Rank::priority).thenComparingInt(Rank::weight);
+    private static final Comparator<Rank> BY_WEIGHT =
+            Comparator.comparingInt(Rank::weight).thenComparingInt(Rank::priority);
+
+    private final int essentialMin;
+
+    Ranking(List<Rank> queue) {
+        int heaviest = queue.stream().mapToInt(Rank::weight).max().orElse(0);
+        boolean allSay = queue.stream()
+                .allMatch(rank -> rank.weight() == 0 || rank.essential().isPresent());
+        this.essentialMin = queue.stream()
+                .filter(rank -> allSay && rank.weight() == heaviest)
+                .flatMapToInt(rank -> rank.essential().stream())
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    boolean hasTheWork(Rank rank) {
+        return rank.essential().orElse(-1) >= essentialMin;
+    }
+
+    boolean isBefore(Rank one, Rank other) {
+        if (hasTheWork(one) != hasTheWork(other)) {
+            return hasTheWork(one);
+        }
+        return (hasTheWork(one) ? BY_PRIORITY : BY_WEIGHT).compare(one, other) > 0;
+    }
+}
