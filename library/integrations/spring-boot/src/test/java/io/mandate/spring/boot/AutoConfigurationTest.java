@@ -138,9 +138,8 @@ class AutoConfigurationTest {
         assertReports(onDatabase.withPropertyValues("mandate.store.url=redis://host"), "add the adapter");
         assertReports(onDatabase.withPropertyValues("mandate.store.url="), "no scheme");
         assertReports(onDatabase.withPropertyValues("mandate.ttl=5ms"), "Correct the properties mandate.*");
-        assertReports(onDatabase.withPropertyValues("mandate.drain-timeout=30"), "mandate.drain-timeout=30");
-        assertReports(onDatabase.withPropertyValues("mandate.elections.shop.drain-timeout=30"), "Add the unit");
-        assertReports(onDatabase.withPropertyValues("mandate.guard.retention-age=7"), "Add the unit");
+        assertReports(onDatabase.withPropertyValues("mandate.drain-timeout=1h30"), "mandate.drain-timeout");
+        assertReports(onDatabase.withPropertyValues("mandate.drain-timeout=-"), "mandate.drain-timeout");
         assertReports(onDatabase.withPropertyValues("mandate.jobs.spraed=true"), "mandate.jobs.spraed");
         assertReports(onDatabase.withPropertyValues("mandate.elections.shop.ttl=5ms"), "mandate.* of election 'shop'");
         assertReports(

@@ -23,10 +23,12 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
@@ -36,6 +38,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -75,21 +78,39 @@ public class MandateAutoConfiguration {
     }
 
     @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ConfigurationPropertiesBindHandlerAdvisor mandateDurations() {
+        return CompositeDurations::new;
+    }
+
+    @Bean
+    UnusedElections mandateUnusedElections(MandateProperties properties, ApplicationContext context) {
+        return new UnusedElections(properties.elections().keySet(), context);
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     Elections mandateElections(
-            LeaseStore store, ElectionRuntime runtime, MandateProperties properties, ApplicationContext context) {
+            LeaseStore store,
+            ElectionRuntime runtime,
+            MandateProperties properties,
+            UnusedElections unused,
+            ApplicationContext context) {
         MandateProperties.refuseUnknown(context.getEnvironment());
-        BareDurations.check(context.getEnvironment());
+        PropertyWarnings.log(context);
         Executor threads = context.getEnvironment().getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                         && Runtime.version().feature() >= 21
                 ? new VirtualThreadTaskExecutor(THREADS)
                 : Frameworks.workers(runtime);
         Executor withClasses = task -> threads.execute(() -> runWith(context.getClassLoader(), task));
-        return name -> properties
-                .describe(store, name)
-                .runtime(runtime)
-                .executor(withClasses)
-                .shutdownHook(false);
+        return name -> {
+            unused.used(name);
+            return properties
+                    .describe(store, name)
+                    .runtime(runtime)
+                    .executor(withClasses)
+                    .shutdownHook(false);
+        };
     }
 
     private static void runWith(@Nullable ClassLoader classes, Runnable task) {

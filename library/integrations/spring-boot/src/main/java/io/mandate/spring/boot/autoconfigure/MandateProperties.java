@@ -106,7 +106,8 @@ public record MandateProperties(
                 .bind(
                         "mandate",
                         Bindable.of(MandateProperties.class),
-                        new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+                        new CompositeDurations(new NoUnboundElementsBindHandler(
+                                BindHandler.DEFAULT, new UnboundElementsSourceFilter())));
     }
 
     static boolean isEnabled(Environment environment) {

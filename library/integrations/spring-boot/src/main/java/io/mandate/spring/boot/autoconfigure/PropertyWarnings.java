@@ -1,0 +1,116 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.spring.boot.JobProperties;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.StringUtils;
+
+/**
+ * Warns of properties that do not have the effect that their author will expect. None of them stops the start, because
+ * profiles and hosts share settings, and the releases have started with them.
+ */
+final class PropertyWarnings implements BindHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(PropertyWarnings.class);
+
+    private static final Map<String, Class<?>> SECTIONS = Map.of(
+            "mandate", MandateProperties.class,
+            "mandate.store", StoreProperties.class,
+            "mandate.guard", GuardProperties.class,
+            "mandate.move", MoveProperties.class,
+            "mandate.jobs", JobProperties.class);
+
+    /** The names that the binder has asked for. */
+    private final Set<String> known = new TreeSet<>();
+
+    /** The values of the properties that are set. */
+    private final Map<String, Object> given = new TreeMap<>();
+
+    private PropertyWarnings() {}
+
+    static void log(ApplicationContext context) {
+        PropertyWarnings found = new PropertyWarnings();
+        BindHandler handler = new CompositeDurations(new IgnoreTopLevelConverterNotFoundBindHandler(found));
+        SECTIONS.forEach(
+                (prefix, type) -> Binder.get(context.getEnvironment()).bind(prefix, Bindable.of(type), handler));
+        found.warnOfIdleSections(context);
+        MisspeltVariables.log(context.getEnvironment(), found.known);
+    }
+
+    @Override
+    public <T> Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+        known.add(name.toString());
+        return target;
+    }
+
+    @Override
+    public Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+        ConfigurationProperty property = context.getConfigurationProperty();
+        if (property != null && property.getName().equals(name)) {
+            given.put(name.toString(), result);
+            if (result instanceof Duration duration && !duration.isZero()) {
+                warnIfBare(name, CompositeDurations.textOf(name, context), duration);
+            }
+        }
+        return result;
+    }
+
+    /** Spring Boot reads a duration without a unit in milliseconds, but {@code 30} is usually meant as seconds. */
+    private static void warnIfBare(ConfigurationPropertyName name, String text, Duration duration) {
+        if (text.matches("\\d+")) {
+            LOG.warn(
+                    "duration-without-unit property={} value={} read-as={} remedy=\"add ms or s\"",
+                    LogText.word(name),
+                    LogText.word(text),
+                    duration);
+        }
+    }
+
+    private void warnOfIdleSections(ApplicationContext context) {
+        if (context.getBeanNamesForType(StoreProperties.class, false, false).length == 0) {
+            warnOfIgnored("mandate.store.", "a LeaseStore bean is the store");
+        } else {
+            boolean embedded = requireFor("mandate.store.embedded.", "data-dir");
+            boolean mongodb = requireFor("mandate.store.mongodb.", "database");
+            String url = String.valueOf(given.getOrDefault("mandate.store.url", "jdbc:"));
+            if (embedded || mongodb || !StringUtils.startsWithIgnoreCase(url, "jdbc:")) {
+                warnOfIgnored("mandate.store.jdbc.", "the store is in no SQL database");
+            }
+        }
+        if (context.getBeanNamesForType(GuardProperties.class, false, false).length == 0) {
+            warnOfIgnored("mandate.guard.", "spring-jdbc is not on the class path");
+        }
+        requireFor("mandate.move.", "name");
+    }
+
+    /** Returns whether the property is set that switches its section on. */
+    private boolean requireFor(String section, String property) {
+        boolean set = given.containsKey(section + property);
+        if (!set) {
+            warnOfIgnored(section, section + property + " is not set");
+        }
+        return set;
+    }
+
+    private void warnOfIgnored(String section, String cause) {
+        List<String> ignored =
+                given.keySet().stream().filter(name -> name.startsWith(section)).toList();
+        if (!ignored.isEmpty()) {
+            LOG.warn("properties-ignored names={} cause=\"{}\"", LogText.word(ignored), cause);
+        }
+    }
+}

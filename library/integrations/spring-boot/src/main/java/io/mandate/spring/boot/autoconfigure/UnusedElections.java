@@ -1,0 +1,68 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.spring.boot.ApplicationCandidates;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/**
+ * Warns of the names under {@code mandate.elections} that the start has not used. It refuses none, because the name may
+ * be that of another profile, or one that the application asks for later. Thread-safe.
+ */
+final class UnusedElections implements ApplicationListener<ContextRefreshedEvent> {
+    private static final Logger LOG = LoggerFactory.getLogger(UnusedElections.class);
+
+    /** Bounds the names that a start remembers, since it may take any number of locks. */
+    private static final int NAMES_MAX = 50;
+
+    private final Set<String> configured;
+    private final ApplicationContext context;
+    private final Set<String> used = new TreeSet<>();
+    private volatile boolean started;
+
+    UnusedElections(Set<String> configured, ApplicationContext context) {
+        this.configured = configured;
+        this.context = context;
+    }
+
+    /** The application has asked for an election or a lock. */
+    void used(String name) {
+        if (!started) {
+            synchronized (used) {
+                // Most names with a slash are the keys of a lock.
+                if (configured.contains(name) || (used.size() < NAMES_MAX && !name.contains("/"))) {
+                    used.add(name);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        // The events of child contexts come here too.
+        if (event.getApplicationContext() != context) {
+            return;
+        }
+        started = true;
+        ApplicationCandidates candidates = context.getBean(ApplicationCandidates.class);
+        synchronized (used) {
+            candidates.all().forEach(candidate -> used.add(candidate.name()));
+            used.addAll(candidates.lockNames());
+            configured.stream().filter(name -> !used.contains(name)).forEach(this::warnOf);
+        }
+    }
+
+    private void warnOf(String name) {
+        LOG.warn(
+                "election-settings-unused property={} known={} remedy=\"{}\"",
+                LogText.word("mandate.elections." + name),
+                LogText.word(used),
+                "correct the name, unless another profile has it or the application asks for it later;"
+                        + " write a name with a slash or a dot as mandate.elections[a/b]");
+    }
+}
