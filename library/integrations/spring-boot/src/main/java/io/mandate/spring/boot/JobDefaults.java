@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.ScheduleBuilder;
+import io.micrometer.observation.ObservationRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -28,6 +29,10 @@ final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
 
     JobProperties properties() {
         return properties;
+    }
+
+    ObservationRegistry observations() {
+        return context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
     }
 
     ScheduleBuilder applyTo(ScheduleBuilder job) {

@@ -3,6 +3,8 @@ package io.mandate.spring.boot;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
 import jakarta.annotation.PostConstruct;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -35,12 +37,14 @@ final class JobMethod implements RunWork {
     private final Object bean;
     private final Method method;
     private final boolean suspends;
+    private final RunObservations observations;
 
     /** @throws IllegalArgumentException if the method cannot be a job */
-    JobMethod(Object bean, Method declared) {
+    JobMethod(Object bean, Method declared, ObservationRegistry registry) {
         this.bean = bean;
         this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         this.suspends = KotlinDetector.isSuspendingFunction(declared);
+        this.observations = new RunObservations(registry, bean, declared);
         ReflectionUtils.makeAccessible(method);
         requireSignature();
         for (Class<? extends Annotation> other : OTHER_CALLERS) {
@@ -70,17 +74,21 @@ final class JobMethod implements RunWork {
 
     @Override
     public void run(Run run) throws Exception {
+        observations.observe(run, observation -> call(run, observation));
+    }
+
+    private void call(Run run, Observation observation) throws Exception {
         CurrentTerm current = CurrentTerm.enter(run.term());
         try {
             Object result = suspends
-                    ? Coroutines.runBlocking(current, continuation -> invoke(run, continuation))
+                    ? Coroutines.runBlocking(current, continuation -> invoke(run, SuspendingRuns.withMdc(continuation)))
                     : invoke(run, run);
             if (result instanceof CompletionStage<?> stage) {
                 await(stage.toCompletableFuture());
             } else if (result instanceof Future<?> future) {
                 await(future);
             } else if (result != null && Calls.isReactive(result.getClass())) {
-                await(ReactiveCalls.subscribe(current, result));
+                await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(result, observation)));
             }
         } catch (UndeclaredThrowableException checked) {
             ReflectionUtils.rethrowException(checked.getUndeclaredThrowable());

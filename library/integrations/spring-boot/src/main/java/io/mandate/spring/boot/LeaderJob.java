@@ -36,7 +36,13 @@ record LeaderJob(
                     annotation.name().isEmpty() ? beanName + "." + method.getName() : texts.resolve(annotation.name());
             return schedule(annotation, texts)
                     .map(schedule -> new LeaderJob(
-                            name, method, new JobMethod(bean, method), annotation, schedule, texts, defaults));
+                            name,
+                            method,
+                            new JobMethod(bean, method, defaults.observations()),
+                            annotation,
+                            schedule,
+                            texts,
+                            defaults));
         } catch (IllegalArgumentException | IllegalStateException | DateTimeException refused) {
             throw wrong(method, refused);
         }

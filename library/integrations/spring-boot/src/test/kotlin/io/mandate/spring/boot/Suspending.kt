@@ -1,5 +1,6 @@
 package io.mandate.spring.boot
 
+import io.mandate.election.Run
 import io.mandate.election.Term
 import java.util.concurrent.CompletableFuture
 import java.util.concurrent.CountDownLatch
@@ -11,6 +12,7 @@ import kotlinx.coroutines.flow.first
 import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.future.future
 import kotlinx.coroutines.withContext
+import org.slf4j.MDC
 
 /** Work that finds its term on another thread, and then waits to be cancelled. */
 class EndlessCoroutine {
@@ -34,6 +36,15 @@ open class SuspendingJob {
     suspend fun run(term: Term) {
         check(term === CurrentTerm.get())
         work.run()
+    }
+}
+
+open class LoggingJob {
+    val seen = CompletableFuture<Pair<Run, Map<String, String>?>>()
+
+    @LeaderScheduled(name = "bill", fixedRate = "100ms")
+    suspend fun run(run: Run) {
+        seen.complete(run to withContext(Dispatchers.IO) { MDC.getCopyOfContextMap() })
     }
 }
 

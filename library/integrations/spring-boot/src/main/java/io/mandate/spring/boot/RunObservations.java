@@ -1,0 +1,40 @@
+package io.mandate.spring.boot;
+
+import io.mandate.election.Run;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.Method;
+import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
+import org.springframework.scheduling.support.ScheduledTaskObservationContext;
+import org.springframework.scheduling.support.ScheduledTaskObservationConvention;
+import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
+
+/**
+ * Observes the runs of a method as Spring observes those of {@code @Scheduled}, so the same dashboards and conventions
+ * apply. Spring itself depends on Micrometer's observation API. Thread-safe.
+ */
+record RunObservations(ObservationRegistry registry, Object bean, Method method) {
+    private static final ScheduledTaskObservationConvention CONVENTION =
+            new DefaultScheduledTaskObservationConvention();
+
+    /** The work of a run, within the scope of its observation. */
+    interface Observed {
+        void run(Observation observation) throws Exception;
+    }
+
+    /** The keys of a run are no tags, because Prometheus needs the same tags on all timers of one name. */
+    void observe(Run run, Observed work) throws Exception {
+        ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(bean, method);
+        Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
+                .observation(null, CONVENTION, () -> context, registry)
+                .highCardinalityKeyValue("mandate.job", run.job())
+                .highCardinalityKeyValue("mandate.slot", run.slot().toString())
+                .highCardinalityKeyValue(
+                        "mandate.token", Long.toString(run.term().token()));
+        Observation.CheckedRunnable<Exception> completed = () -> {
+            work.run(observation);
+            context.setComplete(true);
+        };
+        observation.observeChecked(completed);
+    }
+}
