@@ -13,6 +13,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 /**
  * Replaces the application's store by one in memory, and adds the bean {@link TestLeadership}. For
  * {@code @SpringBootTest}, and for slices. A pause ends with its test.
+ *
+ * <p>Contexts may share a guarded database. When a test uses one of them, the candidates of the idle others with the
+ * same election stop, until a test uses those again.
  */
 @Documented
 @Inherited

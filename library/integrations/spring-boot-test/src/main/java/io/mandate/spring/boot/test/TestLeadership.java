@@ -46,13 +46,25 @@ public final class TestLeadership {
     private final LeaseStore store;
     private final PausableStore ofApplication;
     private final ApplicationCandidates candidates;
+    private final CachedContext context;
     private final Map<String, Term> terms = new ConcurrentHashMap<>();
     private final List<Rival> rivals = new ArrayList<>();
 
-    TestLeadership(LeaseStore store, PausableStore ofApplication, ApplicationCandidates candidates) {
+    TestLeadership(
+            LeaseStore store, PausableStore ofApplication, ApplicationCandidates candidates, CachedContext context) {
         this.store = store;
         this.ofApplication = ofApplication;
         this.candidates = candidates;
+        this.context = context;
+    }
+
+    CachedContext context() {
+        return context;
+    }
+
+    /** Stops the candidates of other contexts, and waits until this one leads what it led before it was stopped. */
+    void takeOver() {
+        context.use().forEach(this::awaitTerm);
     }
 
     @EventListener
@@ -67,7 +79,11 @@ public final class TestLeadership {
 
     /** Waits until the application leads and its beans have started, and returns its term. */
     public Term awaitLeading(String election) {
-        String name = candidates.in(election).name();
+        takeOver();
+        return awaitTerm(candidates.in(election).name());
+    }
+
+    private Term awaitTerm(String name) {
         return eventually(
                         "the application leads " + name,
                         () -> Optional.ofNullable(terms.get(name))

@@ -2,10 +2,9 @@ package io.mandate.spring.boot.test;
 
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
-import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.PausableStore;
-import io.mandate.testkit.SimulatedStore;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
@@ -13,7 +12,7 @@ import org.springframework.context.annotation.Primary;
 /** The beans of {@link AutoConfigureMandate}. */
 @AutoConfiguration(before = MandateAutoConfiguration.class)
 class TestStoreConfiguration implements DisposableBean {
-    private final InMemoryStore memory = SimulatedStore.inMemory();
+    private final ContextStore memory = new ContextStore();
 
     @Bean
     @Primary
@@ -22,8 +21,14 @@ class TestStoreConfiguration implements DisposableBean {
     }
 
     @Bean
-    TestLeadership mandateTestLeadership(PausableStore ofApplication, ApplicationCandidates candidates) {
-        return new TestLeadership(memory, ofApplication, candidates);
+    CachedContext mandateCachedContext(ObjectProvider<ApplicationCandidates> candidates) {
+        return new CachedContext(candidates::getObject);
+    }
+
+    @Bean
+    TestLeadership mandateTestLeadership(
+            PausableStore ofApplication, ApplicationCandidates candidates, CachedContext context) {
+        return new TestLeadership(memory, ofApplication, candidates, context);
     }
 
     @Override

@@ -1,0 +1,109 @@
+package io.mandate.spring.boot.test;
+
+import io.mandate.election.ElectionHealth;
+import io.mandate.spring.boot.ApplicationCandidate;
+import io.mandate.spring.boot.ApplicationCandidates;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Keeps the contexts in Spring's cache from fencing the one that a test uses. The candidates of a context stop when
+ * another one with the same election is used, unless a test of theirs is under way. When the context is used again they
+ * campaign anew, and so get the largest token. Thread-safe.
+ */
+final class CachedContext implements SmartLifecycle {
+    /** The contexts that have started. Guards the fields of all. */
+    private static final List<CachedContext> STARTED = new ArrayList<>();
+
+    private final Supplier<ApplicationCandidates> provider;
+    private @Nullable ApplicationCandidates candidates;
+    private int testsUnderWay;
+
+    /** The elections that it led when another context stopped it; null unless it is stopped for that reason. */
+    private @Nullable List<String> led;
+
+    /** @param candidates no dependency of this bean, or Spring would start them first */
+    CachedContext(Supplier<ApplicationCandidates> candidates) {
+        this.provider = candidates;
+    }
+
+    void testsChanged(int by) {
+        synchronized (STARTED) {
+            testsUnderWay += by;
+        }
+    }
+
+    /** Takes over from the other contexts, and returns the elections that this one is about to lead again. */
+    List<String> use() {
+        synchronized (STARTED) {
+            if (candidates == null) {
+                return List.of();
+            }
+            STARTED.stream()
+                    .filter(other -> other != this && !Collections.disjoint(other.elections(), elections()))
+                    .forEach(CachedContext::giveWay);
+            List<String> again = led;
+            led = null;
+            if (again == null) {
+                return List.of();
+            }
+            candidates.start();
+            return again;
+        }
+    }
+
+    private List<String> elections() {
+        return candidates == null
+                ? List.of()
+                : candidates.all().stream().map(ApplicationCandidate::name).toList();
+    }
+
+    private void giveWay() {
+        if (testsUnderWay == 0 && candidates != null && candidates.isRunning()) {
+            led = candidates.all().stream()
+                    .filter(candidate -> candidate
+                            .election()
+                            .filter(election -> election.health().state() == ElectionHealth.State.LEADING)
+                            .isPresent())
+                    .map(ApplicationCandidate::name)
+                    .toList();
+            candidates.stop();
+        }
+    }
+
+    @Override
+    public void start() {
+        ApplicationCandidates own = provider.get();
+        synchronized (STARTED) {
+            candidates = own;
+            led = null;
+            STARTED.add(this);
+            use();
+        }
+    }
+
+    @Override
+    public void stop() {
+        synchronized (STARTED) {
+            STARTED.remove(this);
+            candidates = null;
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        synchronized (STARTED) {
+            return candidates != null;
+        }
+    }
+
+    /** Before the candidates, and before a move. */
+    @Override
+    public int getPhase() {
+        return DEFAULT_PHASE - 2;
+    }
+}

@@ -1,0 +1,48 @@
+package io.mandate.spring.boot.test;
+
+import java.util.Optional;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.support.AbstractTestExecutionListener;
+
+/** Tells each {@link CachedContext} when tests use it. Spring finds this listener in {@code spring.factories}. */
+final class UsedContexts extends AbstractTestExecutionListener {
+    /** After a dirty context is closed, and before Spring runs scripts or begins the test's transaction. */
+    private static final int ORDER = 3_500;
+
+    private static final String UNDER_WAY = UsedContexts.class.getName();
+
+    @Override
+    public int getOrder() {
+        return ORDER;
+    }
+
+    @Override
+    public void beforeTestClass(TestContext test) {
+        leadership(test).ifPresent(TestLeadership::takeOver);
+    }
+
+    @Override
+    public void beforeTestMethod(TestContext test) {
+        leadership(test).ifPresent(leadership -> {
+            test.setAttribute(UNDER_WAY, leadership.context());
+            leadership.context().testsChanged(1);
+            leadership.takeOver();
+        });
+    }
+
+    @Override
+    public void afterTestMethod(TestContext test) {
+        if (test.removeAttribute(UNDER_WAY) instanceof CachedContext context) {
+            context.testsChanged(-1);
+        }
+    }
+
+    /** Loads no context: the test may have to start its database first. */
+    private static Optional<TestLeadership> leadership(TestContext test) {
+        return test.hasApplicationContext()
+                ? Optional.ofNullable(test.getApplicationContext()
+                        .getBeanProvider(TestLeadership.class)
+                        .getIfUnique())
+                : Optional.empty();
+    }
+}
