@@ -84,6 +84,10 @@ class ElectionCommandsTest {
             assertThat(String.join(" ", mandate("leader", "store", "-o", "json").out()))
                     .contains(Long.toString(after.term().token()));
         }
+        assertThat(mandate("move", "store", "--name", "typo", "--former-name", "shpo")
+                        .err()
+                        .toString())
+                .contains("no candidates, history or jobs of election shpo");
         assertThat(mandate("move", "store", "--name", "far", "--above-token", "-1")
                         .exitCode())
                 .isEqualTo(2);

@@ -11,6 +11,7 @@ import io.mandate.election.Jobs;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.NoSuchElementException;
@@ -77,11 +78,7 @@ public final class JobsCommand implements Callable<Integer> {
             if (jobs.isEmpty()) {
                 return forget == null ? no("election " + name + " has no job in this store") : ExitCode.OK;
             }
-            output.print(
-                    jobs.stream().map(JobsCommand::fields).toList(),
-                    () -> Table.lines(
-                            List.of("JOB", "STATE", "NEXT SLOT", "LAST RUN", "RESULT", "TOOK", "LAST SUCCESS", "SKIPS"),
-                            jobs.stream().map(JobsCommand::row).toList()));
+            output.print(jobs.stream().map(JobsCommand::fields).toList(), () -> lines(jobs));
             return ExitCode.OK;
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof NoSuchElementException unknown) {
@@ -118,6 +115,20 @@ public final class JobsCommand implements Callable<Integer> {
             return "requested";
         }
         return job.paused() ? "paused" : "waiting";
+    }
+
+    /** A table, and below it why the last runs have failed. */
+    private static List<String> lines(List<JobStatus> jobs) {
+        List<String> lines = new ArrayList<>(Table.lines(
+                List.of("JOB", "STATE", "NEXT SLOT", "LAST RUN", "RESULT", "TOOK", "LAST SUCCESS", "SKIPS"),
+                jobs.stream().map(JobsCommand::row).toList()));
+        for (JobStatus job : jobs) {
+            job.lastRun()
+                    .map(JobRun::failure)
+                    .filter(failure -> !failure.isEmpty())
+                    .ifPresent(failure -> lines.add(row(job).get(0) + ": " + Fields.printable(failure)));
+        }
+        return lines;
     }
 
     private static List<String> row(JobStatus job) {

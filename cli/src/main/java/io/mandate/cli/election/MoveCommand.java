@@ -10,6 +10,8 @@ import io.mandate.cli.output.Fields;
 import io.mandate.cli.output.Output;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionMove;
+import io.mandate.election.Jobs;
+import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
@@ -17,11 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code mandate move}. */
 @Command(
@@ -39,6 +44,9 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 public final class MoveCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
     @Mixin
     private Output output;
 
@@ -88,7 +96,7 @@ public final class MoveCommand implements Callable<Integer> {
     private Duration wait;
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws InterruptedException, ExecutionException {
         String former = Objects.requireNonNullElse(formerName, election);
         try (OpenStore target = store.open(election)) {
             ElectionMove move = Election.on(target.store())
@@ -98,7 +106,7 @@ public final class MoveCommand implements Callable<Integer> {
                     .spread(spread)
                     .aboveToken(aboveToken)
                     .timeout(wait);
-            boolean made = !move.wasMade() && make(move, former);
+            boolean made = !move.wasMade() && make(move, former, target.store());
             output.print(
                     new Fields().with("election", election).with("move", name).with("made", made),
                     made ? "moved " + election : "move " + name + " of " + election + " was made before");
@@ -108,12 +116,34 @@ public final class MoveCommand implements Callable<Integer> {
         }
     }
 
-    private boolean make(ElectionMove move, String former) throws InterruptedException {
+    private boolean make(ElectionMove move, String former, LeaseStore target)
+            throws InterruptedException, ExecutionException {
         if (from == null) {
+            warnIfUnknown(target, former, "--store");
             return move.run();
         }
         try (LeaseStore source = open(from, former)) {
+            warnIfUnknown(source, former, "--from");
             return move.from(source).run();
+        }
+    }
+
+    /** No refusal: a lock leaves no trace, and a store may have been emptied. */
+    private void warnIfUnknown(LeaseStore source, String former, String option)
+            throws InterruptedException, ExecutionException {
+        if (StoredElections.candidates(source, former)
+                        .toCompletableFuture()
+                        .get()
+                        .isEmpty()
+                && StoredElections.history(source, former)
+                        .toCompletableFuture()
+                        .get()
+                        .isEmpty()
+                && Jobs.of(source, former).list().get().isEmpty()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("mandate: the store of " + option + " has no candidates, history or jobs of election "
+                            + former + "; if that surprises you, check name and address, and use another --name");
         }
     }
 

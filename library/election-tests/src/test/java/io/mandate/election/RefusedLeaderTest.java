@@ -48,7 +48,19 @@ class RefusedLeaderTest {
         assertThat(terms.get(terms.size() - 1).token()).isGreaterThan(ledger.fence.token());
         assertThat(ledger.writers()).containsExactly("old");
         assertThat(ledger.slots()).containsAll(seconds(1, 299));
-        assertThat(stray.health().refusal()).contains("invoices", "mandate move");
+        assertThat(stray.health().refusal()).contains("invoices", "of another store", "mandate move");
+    }
+
+    @Test
+    void aStoreThatTakesAResourceByItsLargerTokensSaysSo() throws Exception {
+        ledger.fence = new Fence("shop", 1, TermOrigin.writer(6, 0));
+        fleet.store.operatorWrites("other", "");
+        try (LoggedLines log = LoggedLines.of(Class.forName("io.mandate.election.internal.candidate.Refusals"))) {
+            fleet.join("a").schedule(SECONDLY).start(ledger::write);
+            fleet.runUntil(100);
+
+            assertThat(log.all()).singleElement().asString().contains("resource-taken-without-move", "invoices");
+        }
     }
 
     @Test

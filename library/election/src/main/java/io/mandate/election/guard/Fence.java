@@ -73,6 +73,9 @@ public record Fence(String election, long token, long writer) {
         }
         term.requireValid(Duration.ZERO);
         state.admitted(resource);
+        if (origin.hasOtherCounterThan(writer) && origin.formerElections().isEmpty()) {
+            state.tookFromOtherStore(resource);
+        }
         return of(term);
     }
 }

@@ -28,23 +28,23 @@ public final class StaleTokenException extends GuardException {
         String why = "is smaller than " + largestToken
                 + ", which the resource has seen; another leader has begun: stop this work. If this repeats: "
                 + Refusal.REMEDY;
-        return refuse(resource, term, largestToken, false, why);
+        return refuse(resource, term, largestToken, "", why);
     }
 
     static StaleTokenException ofOtherTerm(String resource, Term term) {
         String why = "has been used by another term, which has written to the resource; " + Refusal.REMEDY;
-        return refuse(resource, term, term.token(), true, why);
+        return refuse(resource, term, term.token(), "another term", why);
     }
 
     static StaleTokenException ofOtherStore(String resource, Term term, long largestToken) {
         String why = "cannot be compared with token " + largestToken
                 + " of the resource, which is from another store or a later move; " + Refusal.REMEDY;
-        return refuse(resource, term, largestToken, true, why);
+        return refuse(resource, term, largestToken, "another store", why);
     }
 
-    private static StaleTokenException refuse(String resource, Term term, long largest, boolean lasting, String why) {
+    private static StaleTokenException refuse(String resource, Term term, long largest, String writer, String why) {
         TermAccess.stateOf(term)
-                .refused(new Refusal(resource, term.token(), largest, lasting, StaleTokenException.class));
+                .refused(new Refusal(resource, term.token(), largest, writer, StaleTokenException.class));
         TermAccess.superseded(term);
         return new StaleTokenException(resource, term, largest, why);
     }

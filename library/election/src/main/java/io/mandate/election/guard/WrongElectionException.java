@@ -13,13 +13,14 @@ public final class WrongElectionException extends GuardException {
         super(
                 "write to " + resource + " refused, nothing was written: it is guarded by election '" + owner
                         + "', not by '" + term.election() + "', and tokens of two elections cannot be compared; give"
-                        + " each its own resource, or, " + Refusal.REMEDY,
+                        + " each its own resource. After a rename, with --former-name, " + Refusal.REMEDY,
                 null);
     }
 
     /** Also tells the term's candidate, whose log and health then name the resource. */
     WrongElectionException(String resource, String owner, long largestToken, Term term) {
         this(resource, owner, term);
-        TermAccess.stateOf(term).refused(new Refusal(resource, term.token(), largestToken, true, getClass()));
+        TermAccess.stateOf(term)
+                .refused(new Refusal(resource, term.token(), largestToken, "election " + owner, getClass()));
     }
 }

@@ -4,21 +4,27 @@ package io.mandate.election.internal;
  * A guard has refused a write because of the term that made it.
  *
  * @param largestToken the token that the resource has
- * @param lasting whether the next term will be refused too; otherwise a successor may simply have written
+ * @param writer who has written the resource, if the next term will be refused too; empty if a successor may simply
+ *     have written
  * @param thrown the class of what the guard throws
  */
-public record Refusal(String resource, long token, long largestToken, boolean lasting, Class<?> thrown) {
+public record Refusal(String resource, long token, long largestToken, String writer, Class<?> thrown) {
     /** What ends a refusal that lasts. */
-    public static final String REMEDY =
-            "after a change of the election's store or name, or a restore, run 'mandate move'"
-                    + " or ElectionMove; if that was done, again with --above-token";
+    public static final String REMEDY = "move the election to the deployment that is to lead, by 'mandate move ELECTION"
+            + " --name ANY --store NEW --from OLD' or mandate.move.*; if that was done, add --above-token";
 
     /** More than frameworks wrap around an exception; bounds the search if causes form a ring. */
     private static final int CAUSES_MAX = 16;
 
+    /** Whether the next term will be refused too. */
+    public boolean lasting() {
+        return !writer.isEmpty();
+    }
+
     /** Names the resource, both tokens and the remedy. It is short, because the record of a job keeps it. */
     public String text() {
-        return "resource " + resource + " has token " + largestToken + " and refuses token " + token + ": " + REMEDY;
+        return "resource " + resource + " has token " + largestToken + (lasting() ? " of " + writer : "")
+                + " and refuses token " + token + ": " + REMEDY;
     }
 
     /** Whether work has failed by a refusal of this kind. */

@@ -55,8 +55,13 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
      * changes the answer, so two stores cannot take a resource from each other in turn.
      */
     public boolean isForeignTo(long lastWriter, long token) {
+        return hasOtherCounterThan(lastWriter) && since <= token;
+    }
+
+    /** Whether the counters of this term and of a writer are both known, and differ. */
+    public boolean hasOtherCounterThan(long lastWriter) {
         int own = counterOf(writer);
         int other = counterOf(lastWriter);
-        return own != 0 && other != 0 && own != other && since <= token;
+        return own != 0 && other != 0 && own != other;
     }
 }

@@ -31,6 +31,9 @@ public interface TermState {
     /** A guard has let a write of this term pass. */
     default void admitted(String resource) {}
 
+    /** The resource that has let this term pass was last written through another store, and no move was made. */
+    default void tookFromOtherStore(String resource) {}
+
     /** A guard has refused a write of this term. That does not end the term. */
     default void refused(Refusal refusal) {}
 

@@ -157,6 +157,11 @@ public final class HeldTerm implements TermState {
     }
 
     @Override
+    public void tookFromOtherStore(String resource) {
+        refusals.tookFromOtherStore(resource);
+    }
+
+    @Override
     public void refused(Refusal why) {
         refusal = why;
         refusals.refused(why);

@@ -30,6 +30,7 @@ final class Refusals {
     private final ElectionOptions options;
     private final Scheduler clocks;
     private final Seldom warningsOfMove = new Seldom();
+    private final Seldom warningsOfOtherStore = new Seldom();
 
     /** Null once that resource has accepted a term. */
     private volatile @Nullable Refusal last;
@@ -56,14 +57,29 @@ final class Refusals {
         }
         terms = before == null ? 1 : terms + 1;
         LOG.warn(
-                "write-refused election={} candidate={} resource={} token={} resource-token={} terms={} remedy=\"{}\"",
+                "write-refused election={} candidate={} resource={} token={} resource-token={} written-by=\"{}\" terms={}"
+                        + " remedy=\"{}\"",
                 LogText.word(options.name()),
                 LogText.word(options.candidate()),
                 LogText.word(refusal.resource()),
                 refusal.token(),
                 refusal.largestToken(),
+                refusal.lasting() ? LogText.escaped(refusal.writer()) : "a later term",
                 terms,
                 refusal.lasting() || terms > 1 ? Refusal.REMEDY : "none, if a later leader has begun");
+    }
+
+    /** A resource has accepted a term although it was last written through another store, and no move was made. */
+    synchronized void tookFromOtherStore(String resource) {
+        if (warningsOfOtherStore.allows(clocks.now())) {
+            LOG.warn(
+                    "resource-taken-without-move election={} candidate={} resource={} cause=\"{}\" remedy=\"{}\"",
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
+                    LogText.word(resource),
+                    "it was written through another store, whose tokens were smaller",
+                    "if that store has jobs, move the election here from it, or their slots may be lost or repeated");
+        }
     }
 
     /** Called for every guarded write, so it takes no lock. */

@@ -140,7 +140,7 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
     /** Another term helps only if this one has begun without knowing the store's moves. */
     private void refuse(long larger) {
         if (TermOrigin.counterOf(term.origin().writer()) == 0) {
-            term.refused(new Refusal("job " + job.name(), term.token(), larger, true, StoreException.class));
+            term.refused(new Refusal("job " + job.name(), term.token(), larger, "a later move", StoreException.class));
             term.endHere(TermEnd.SUPERSEDED);
             hold();
         } else {
