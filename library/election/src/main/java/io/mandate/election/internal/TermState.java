@@ -28,6 +28,11 @@ public interface TermState {
         return TermOrigin.none(token());
     }
 
+    /** Whether this is the term of a lock, and so is short as a rule. */
+    default boolean isOfLock() {
+        return false;
+    }
+
     /** A guard has let a write of this term pass. */
     default void admitted(String resource) {}
 

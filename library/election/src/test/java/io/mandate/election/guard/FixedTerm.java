@@ -20,6 +20,8 @@ public final class FixedTerm implements TermState {
     private final long token;
     private final TermOrigin origin;
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
+    private Instant deadline = Instant.EPOCH;
+    private boolean ofLock;
 
     public static Term of(long token) {
         return of("billing", token);
@@ -46,6 +48,21 @@ public final class FixedTerm implements TermState {
     public static Term moved(int counter, long token) {
         TermOrigin origin = new TermOrigin(1, TermOrigin.writer(counter, 1), token, List.of("billing"));
         return TermAccess.of(new FixedTerm("billing", token, origin));
+    }
+
+    /** A term of a lock, of a counter whose tokens begin at {@code since}. Its clocks stand still. */
+    public static Term ofLock(String lock, int counter, long since, long token, Instant now) {
+        FixedTerm term =
+                new FixedTerm(lock, token, new TermOrigin(token, TermOrigin.writer(counter, token), since, List.of()));
+        term.ofLock = true;
+        Term locked = TermAccess.of(term);
+        setClock(locked, now);
+        return locked;
+    }
+
+    /** Sets the wall clock of a term's holder. */
+    public static void setClock(Term term, Instant now) {
+        ((FixedTerm) TermAccess.stateOf(term)).deadline = now.plus(term.remaining());
     }
 
     /** Ends a term that {@link #of} made. */
@@ -86,7 +103,12 @@ public final class FixedTerm implements TermState {
 
     @Override
     public Instant deadline() {
-        return Instant.EPOCH;
+        return deadline;
+    }
+
+    @Override
+    public boolean isOfLock() {
+        return ofLock;
     }
 
     @Override

@@ -76,6 +76,11 @@ enum Dialect {
         return this == SQLITE ? row.getLong(column) : row.getTimestamp(column).getTime();
     }
 
+    /** The end of a query of which only the first rows are read, where the driver does not tell the planner so. */
+    String limit(int rows) {
+        return this == POSTGRESQL || this == MYSQL ? " LIMIT " + rows : "";
+    }
+
     RowCount rowCount() {
         return switch (this) {
             case SQL_SERVER -> RowCount.SQL_SERVER;

@@ -7,6 +7,7 @@ import static io.mandate.election.guard.jdbc.FenceVersion.STAMP;
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -70,6 +71,7 @@ final class FenceTable {
     private final GuardSchema schema;
     private final String resource;
     private final Duration lockTimeout;
+    private final FenceExpiry expiry;
 
     /** Null until the first write has shown which database it is. */
     private volatile @Nullable Eviction eviction;
@@ -80,6 +82,7 @@ final class FenceTable {
         this.schema = schema;
         this.resource = options.resource();
         this.lockTimeout = options.lockTimeout();
+        this.expiry = new FenceExpiry(dataSource, options, schema);
     }
 
     /** Whether a successor ends the transactions of its predecessors; false before the first write. */
@@ -183,6 +186,9 @@ final class FenceTable {
             if (row == null || !row.fence().admit(resource, term).equals(row.fence())) {
                 way.beforeTake(connection, term);
                 if (take(connection, table, term, row, version)) {
+                    // MySQL's eviction has made a missing row, with the token 0.
+                    boolean isNew = row == null || row.token() == 0;
+                    expiry.taken(connection, term, isNew, !isNew && isOfCounter(row, term), base + mark.outer());
                     return mark;
                 }
             } else if (marking == Marking.NESTED && row.version() >= base + MARKED) {
@@ -214,6 +220,10 @@ final class FenceTable {
                         end,
                         base + MARKED);
         return eviction(connection).renew(connection, term, next, isOwn);
+    }
+
+    private static boolean isOfCounter(@Nullable Row row, Term term) {
+        return row != null && TermOrigin.counterOf(row.fence().writer()) == Eviction.counterOf(term);
     }
 
     private static Sql isOf(Term term) {

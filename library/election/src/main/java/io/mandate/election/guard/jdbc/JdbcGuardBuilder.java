@@ -89,6 +89,9 @@ public final class JdbcGuardBuilder {
      * repetition after that runs again. Guards of the resource with a shorter retention leave them alone. Bounds that
      * are no round numbers are rounded up.
      *
+     * <p>A resource of a lock with a key, such as {@code order/7}, is deleted altogether once nobody has written to it
+     * for this age, and for a minute at least.
+     *
      * @param age a second to ten years, by the database's clock; by default 7 days
      * @param count of later operations of the resource, by any guard; up to 100,000,000, by default 100,000
      */

@@ -96,7 +96,11 @@ final class MySqlEviction extends Eviction {
     MySqlEviction(String table, JdbcGuardOptions options, DataSource dataSource) {
         super(table, options);
         this.dataSource = dataSource;
-        this.holderRow = " holder " + HexFormat.of().formatHex(hash(resource), 0, 16);
+        this.holderRow = holderRow(resource);
+    }
+
+    static String holderRow(String resource) {
+        return " holder " + HexFormat.of().formatHex(hash(resource), 0, 16);
     }
 
     @Override

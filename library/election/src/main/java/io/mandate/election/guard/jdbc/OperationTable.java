@@ -188,6 +188,41 @@ final class OperationTable {
         }
     }
 
+    private record Latest(long nowMillis, long count, long recordedMillis) {}
+
+    /**
+     * Deletes the operations of a resource whose fence this transaction has deleted. Returns false if one is still to
+     * be kept; roll back then. The largest {@code recorded_millis} is that of the latest operation with its retention.
+     */
+    static boolean deleteAllIfPast(Connection connection, GuardSchema schema, String resource, JdbcGuardOptions options)
+            throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        Retention own = Retention.of(options.retentionAge(), options.retentionCount());
+        Sql rows = Sql.of(" FROM " + schema.table(connection, NAME) + FenceTable.whereResource(connection), resource);
+        while (true) {
+            Latest found = Sql.of("SELECT " + dialect.now() + ", COUNT(*), MAX(recorded_millis)")
+                    .plus(rows)
+                    .rows(
+                            connection,
+                            Sql.UNTIMED,
+                            row -> new Latest(dialect.millis(row, 1), row.getLong(2), row.getLong(3)))
+                    .get(0);
+            if (found.count() == 0) {
+                return true;
+            }
+            long millis = found.recordedMillis() % Retention.TIMES;
+            if (millis
+                    >= found.nowMillis()
+                            - own.forRow(resource, found.recordedMillis()).ageMillis()) {
+                return false;
+            }
+            Sql.of("DELETE")
+                    .plus(rows)
+                    .plus(" AND recorded_millis >= ?", found.recordedMillis() - millis)
+                    .write(connection, options.lockTimeout());
+        }
+    }
+
     private static boolean isFirstPast(Retention kept, Found before) {
         return before.first() <= before.last() + 1 - kept.count()
                 || before.firstMillis() % Retention.TIMES < before.nowMillis() - kept.ageMillis();

@@ -42,10 +42,14 @@ record Retention(long ageMillis, long count) {
 
     private static final Map<String, Retention> LONGEST = new ConcurrentHashMap<>();
 
-    /** Returns the retention of a new guard, rounded up to one that can be stored. */
+    /** Rounds a retention up to one that can be stored. */
+    static Retention of(Duration age, int count) {
+        return new Retention(AGES_MILLIS[ceiling(AGES_MILLIS, age.toMillis())], COUNTS[ceiling(COUNTS, count)]);
+    }
+
+    /** As {@link #of}, for a new guard. */
     static Retention declare(String resource, Duration age, int count) {
-        Retention own =
-                new Retention(AGES_MILLIS[ceiling(AGES_MILLIS, age.toMillis())], COUNTS[ceiling(COUNTS, count)]);
+        Retention own = of(age, count);
         if (LONGEST.size() < RESOURCES_MAX || LONGEST.containsKey(resource)) {
             LONGEST.merge(resource, own, Retention::max);
         }

@@ -45,6 +45,7 @@ public final class HeldTerm implements TermState {
     private final CompletableFuture<Void> resignRequestedShown = resignRequested.copy();
     private final Term term;
     private volatile @Nullable Refusal refusal;
+    private volatile boolean ofLock;
 
     /**
      * @param refusedHere called when a guard has refused a write
@@ -148,6 +149,15 @@ public final class HeldTerm implements TermState {
     @Override
     public TermOrigin origin() {
         return origin;
+    }
+
+    @Override
+    public boolean isOfLock() {
+        return ofLock;
+    }
+
+    void markAsLock() {
+        ofLock = true;
     }
 
     @Override

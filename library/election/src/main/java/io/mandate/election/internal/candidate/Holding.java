@@ -28,6 +28,12 @@ public final class Holding {
         return new Holding(term, taken, other);
     }
 
+    /** Tells guards that this is the term of a lock. */
+    public Holding ofLock() {
+        term.markAsLock();
+        return this;
+    }
+
     /** The term, which belongs to the caller from now on. */
     public Term term() {
         taken.run();

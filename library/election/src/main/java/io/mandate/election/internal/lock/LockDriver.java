@@ -64,7 +64,7 @@ public final class LockDriver<H> {
 
         Acquisition(boolean waits) {
             ElectionDriver candidate = ElectionDriver.open(settings);
-            campaign = candidate.hold(waits, holding -> handles.apply(limited(holding, candidate)));
+            campaign = candidate.hold(waits, holding -> handles.apply(limited(holding.ofLock(), candidate)));
             ended = campaign.left().thenCompose(left -> candidate.closeAsync());
             acquisitions.add(this);
             campaign.onGivingUp(LockDriver.this::finishObservation);

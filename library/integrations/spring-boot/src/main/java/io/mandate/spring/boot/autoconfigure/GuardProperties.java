@@ -1,9 +1,7 @@
 package io.mandate.spring.boot.autoconfigure;
 
-import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
-import io.mandate.spring.boot.MandateConfigurationException;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -18,7 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param schema Schema of the tables. Defaults to that of the connection.
  * @param lockTimeout How long a write waits for those before it, in whole seconds.
  * @param idleTransactionTimeout On PostgreSQL, after how long the database ends an idle guarded transaction.
- * @param retentionAge How long operations are remembered.
+ * @param retentionAge How long operations are remembered, and the resources of keyed locks after their last write.
  * @param retentionCount How many operations of a resource are remembered at most.
  * @param endStaleTransactions Whether a new leader ends the guarded transactions of its predecessors.
  */
@@ -32,21 +30,13 @@ public record GuardProperties(
         @DefaultValue("100000") int retentionCount,
         @DefaultValue("true") boolean endStaleTransactions) {
     JdbcGuard guard(DataSource dataSource, String resource) {
-        try {
-            JdbcGuardBuilder builder = JdbcGuard.on(dataSource)
-                    .resource(resource)
-                    .lockTimeout(lockTimeout)
-                    .endStaleTransactions(endStaleTransactions)
-                    .retention(retentionAge, retentionCount);
-            Optional.ofNullable(schema).ifPresent(builder::schema);
-            Optional.ofNullable(idleTransactionTimeout).ifPresent(builder::idleTransactionTimeout);
-            JdbcGuard guard = builder.build();
-            if (createTables) {
-                guard.createTables();
-            }
-            return guard;
-        } catch (IllegalArgumentException | GuardException refused) {
-            throw new MandateConfigurationException(refused, "Check the properties mandate.guard.*.");
-        }
+        JdbcGuardBuilder builder = JdbcGuard.on(dataSource)
+                .resource(resource)
+                .lockTimeout(lockTimeout)
+                .endStaleTransactions(endStaleTransactions)
+                .retention(retentionAge, retentionCount);
+        Optional.ofNullable(schema).ifPresent(builder::schema);
+        Optional.ofNullable(idleTransactionTimeout).ifPresent(builder::idleTransactionTimeout);
+        return builder.build();
     }
 }

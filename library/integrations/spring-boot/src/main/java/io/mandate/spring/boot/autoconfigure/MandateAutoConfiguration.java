@@ -10,7 +10,6 @@ import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderAnnotationsConfiguration;
 import io.mandate.spring.boot.MandateConfigurationException;
-import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -169,7 +168,7 @@ public class MandateAutoConfiguration {
         @DependsOnDatabaseInitialization
         TransactionalGuards mandateGuards(
                 DataSource dataSource, PlatformTransactionManager transactions, GuardProperties properties) {
-            return resource -> new TransactionalGuard(properties.guard(dataSource, resource), dataSource, transactions);
+            return new DatabaseGuards(dataSource, transactions, properties);
         }
     }
 

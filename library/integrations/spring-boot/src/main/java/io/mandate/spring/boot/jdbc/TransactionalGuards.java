@@ -4,7 +4,7 @@ package io.mandate.spring.boot.jdbc;
 @FunctionalInterface
 public interface TransactionalGuards {
     /**
-     * The guard of a resource. Get it once, in a constructor: it may create its tables.
+     * The guard of a resource. It costs no request, so a transaction can get one for the key of its lock.
      *
      * @param resource names the data that one election protects, in 1 to 200 characters
      */
