@@ -17,14 +17,21 @@ final class Admission {
          * @param caller the terms that the caller works in
          * @return empty if the call is skipped
          */
-        CompletableFuture<Optional<Admission>> admit(@Nullable CurrentTerm caller);
+        CompletableFuture<Optional<Admission>> admit(@Nullable CurrentTerm caller, CallerTransactions transactions);
     }
 
     private final Term term;
     private final Supplier<CompletableFuture<Void>> leave;
+    private final @Nullable SharedAdmission shared;
 
     /** @param leave is called once */
     Admission(Term term, Supplier<CompletableFuture<Void>> leave) {
+        this(term, leave, null);
+    }
+
+    /** @param shared what this is a share of */
+    Admission(Term term, Supplier<CompletableFuture<Void>> leave, @Nullable SharedAdmission shared) {
+        this.shared = shared;
         this.term = term;
         this.leave = SingletonSupplier.of(leave);
     }
@@ -36,6 +43,16 @@ final class Admission {
 
     Term term() {
         return term;
+    }
+
+    /** What a transaction can keep; empty if the term is the caller's. */
+    Optional<SharedAdmission> shared() {
+        return Optional.ofNullable(shared);
+    }
+
+    /** The same admission, with an action for when it has left. */
+    Admission afterLeaving(Runnable action) {
+        return new Admission(term, () -> leave().whenComplete((left, failure) -> action.run()), shared);
     }
 
     /** Completes when the next call may be admitted. Harmless when repeated. */

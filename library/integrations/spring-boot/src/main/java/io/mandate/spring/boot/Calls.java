@@ -11,14 +11,20 @@ import java.util.concurrent.Future;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.ClassUtils;
 
-/** Keeps an intercepted call within its term, together with whatever it returns that completes later. */
+/**
+ * Keeps an intercepted call within its term, together with whatever it returns that completes later, and with the
+ * transactions that it has worked in.
+ */
 final class Calls {
+    static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
+
     private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
     private static final boolean COROUTINES =
             isPresent("kotlinx.coroutines.reactor.MonoKt") && isPresent("kotlin.reflect.full.KCallables");
@@ -26,7 +32,11 @@ final class Calls {
     private static final Set<String> STREAMS = Set.of(
             "org.reactivestreams.Publisher", "java.util.concurrent.Flow$Publisher", "kotlinx.coroutines.flow.Flow");
 
-    private Calls() {}
+    private final ListableBeanFactory beans;
+
+    Calls(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
 
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, Calls.class.getClassLoader());
@@ -61,13 +71,34 @@ final class Calls {
                 : result.getParameterType() != void.class;
     }
 
-    static @Nullable Object proceed(MethodInvocation call, Admission.Gate gate) throws Throwable {
-        Method method = call.getMethod();
-        if (isReactive(method.getReturnType()) || (COROUTINES && KotlinDetector.isSuspendingFunction(method))) {
-            return ReactiveCalls.proceed((ProxyMethodInvocation) call, gate);
-        }
+    /** Whether the work of a call begins only with a subscription to its result. */
+    static boolean isDeferred(Method method) {
+        return isReactive(method.getReturnType()) || (COROUTINES && KotlinDetector.isSuspendingFunction(method));
+    }
+
+    static CallerTransactions transactionsOfThread() {
+        return TRANSACTIONS ? ThreadTransactions.current() : CallerTransactions.NONE;
+    }
+
+    /** The transactions of a caller, as the called method will find them. */
+    CallerTransactions within(MethodInvocation call, CallerTransactions transactions) {
+        return !transactions.active().isEmpty() && DeclaredTransactions.suspendsCaller(call, beans)
+                ? transactions.suspended()
+                : transactions;
+    }
+
+    @Nullable
+    Object proceed(MethodInvocation call, Admission.Gate gate) throws Throwable {
+        return isDeferred(call.getMethod())
+                ? ReactiveCalls.proceed((ProxyMethodInvocation) call, gate, this)
+                : proceedAtOnce(call, gate);
+    }
+
+    /** As {@link #proceed}, but does not follow a reactive result. */
+    @Nullable
+    Object proceedAtOnce(MethodInvocation call, Admission.Gate gate) throws Throwable {
         CurrentTerm caller = CurrentTerm.INNERMOST.get();
-        Optional<Admission> admitted = await(gate.admit(caller));
+        Optional<Admission> admitted = await(gate.admit(caller, transactionsOfThread()));
         if (admitted.isEmpty()) {
             return null;
         }
@@ -75,13 +106,23 @@ final class Calls {
         boolean goesOn = false;
         try {
             CurrentTerm current = new CurrentTerm(admission.term(), caller);
-            Object result = current.proceed(call);
+            Object result = proceedAndKeep(call, current, admission);
             goesOn = !current.cleansUp() && follow(result, admission);
             return result;
         } finally {
             if (!goesOn) {
                 admission.leave().join();
             }
+        }
+    }
+
+    /** Looks for transactions afterwards, because the method may have begun one that its caller completes. */
+    private @Nullable Object proceedAndKeep(MethodInvocation call, CurrentTerm current, Admission admission)
+            throws Throwable {
+        try {
+            return current.proceed(call);
+        } finally {
+            within(call, transactionsOfThread()).keep(admission);
         }
     }
 

@@ -3,8 +3,10 @@ package io.mandate.spring.boot;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -17,20 +19,29 @@ import org.springframework.core.type.AnnotationMetadata;
 /** Makes {@link LeaderOnly}, {@link LeaderScheduled} and {@link WithLock} work. The auto-configuration imports it. */
 @Configuration(proxyBeanMethods = false)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-@EnableConfigurationProperties(JobProperties.class)
+@EnableConfigurationProperties({JobProperties.class, MethodProperties.class})
 @Import(LeaderAnnotationsConfiguration.Proxies.class)
 public class LeaderAnnotationsConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     LeaderOnlyAdvisor leaderOnlyAdvisor(
-            ObjectProvider<ApplicationCandidates> candidates, ConfigurableListableBeanFactory beans) {
-        return new LeaderOnlyAdvisor(candidates, new AnnotationTexts(beans));
+            ObjectProvider<ApplicationCandidates> candidates,
+            ObjectProvider<MethodProperties> properties,
+            ConfigurableListableBeanFactory beans) {
+        return new LeaderOnlyAdvisor(candidates, properties, new AnnotationTexts(beans), new Calls(beans));
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     WithLockAdvisor withLockAdvisor(ObjectProvider<Elections> elections, ConfigurableListableBeanFactory beans) {
-        return new WithLockAdvisor(elections, new AnnotationTexts(beans));
+        return new WithLockAdvisor(elections, new AnnotationTexts(beans), new Calls(beans));
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnClass(name = "org.springframework.transaction.TransactionManager")
+    static BeanPostProcessor mandateThreadTransactions() {
+        return new ThreadTransactions();
     }
 
     @Bean

@@ -12,7 +12,8 @@ import java.lang.annotation.Target;
  * <ul>
  *   <li><b>A method</b> runs only on the leader, where {@link CurrentTerm#get} is its term. Elsewhere a method without
  *       a result is skipped, as suits {@code @Scheduled} and {@code @EventListener}; one with a result throws
- *       {@link NotLeaderException}. A hand-over waits for calls that are under way.
+ *       {@link NotLeaderException}. A hand-over waits for calls that are under way, and for the transactions of their
+ *       callers, whose commit fails if the term is over.
  *   <li><b>A {@link org.springframework.context.Lifecycle} bean</b> is started when a term begins, and stopped before
  *       the election is released. If its class is not yours, annotate its {@code @Bean} method, and turn its automatic
  *       start off. If its class is annotated, its {@code @Scheduled} methods and its listeners are restricted too.

@@ -39,8 +39,16 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
     private final Supplier<ApplicationCandidates> candidates;
     private final AnnotationTexts texts;
+    private final Calls calls;
+    private final Supplier<MethodProperties> properties;
 
-    LeaderOnlyAdvisor(ObjectProvider<ApplicationCandidates> candidates, AnnotationTexts texts) {
+    LeaderOnlyAdvisor(
+            ObjectProvider<ApplicationCandidates> candidates,
+            ObjectProvider<MethodProperties> properties,
+            AnnotationTexts texts,
+            Calls calls) {
+        this.calls = calls;
+        this.properties = SingletonSupplier.of(properties::getObject);
         this.candidates = SingletonSupplier.of(candidates::getObject);
         this.texts = texts;
         setAdvice((MethodInterceptor) this::invoke);
@@ -113,22 +121,34 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
         Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
         LeaderOnly annotation = Objects.requireNonNull(annotation(method, type));
         ApplicationCandidate candidate = candidates.get().in(texts.resolve(annotation.election()));
-        return Calls.proceed(
-                call, caller -> CompletableFuture.completedFuture(admit(method, type, annotation, candidate, caller)));
+        Admission.Gate gate = (caller, transactions) ->
+                CompletableFuture.completedFuture(admit(method, type, annotation, candidate, caller, transactions));
+        return isCalledAtOnce(method) ? calls.proceedAtOnce(call, gate) : calls.proceed(call, gate);
     }
 
-    private static Optional<Admission> admit(
+    /** Whether a method would be deferred, and the application has turned that off. */
+    private boolean isCalledAtOnce(Method method) {
+        return Calls.isDeferred(method) && !properties.get().deferReactive();
+    }
+
+    private Optional<Admission> admit(
             Method method,
             Class<?> type,
             LeaderOnly annotation,
             ApplicationCandidate candidate,
-            @Nullable CurrentTerm caller) {
+            @Nullable CurrentTerm caller,
+            CallerTransactions transactions) {
         Optional<Term> ofCaller = CurrentTerm.of(candidate.name(), caller);
         if (ofCaller.isEmpty()) {
             // Spring starts every bean, but only the candidate may start this one.
-            return isStart(method, type)
-                    ? Optional.empty()
-                    : candidate.admit().or(() -> skip(method, annotation, candidate));
+            if (isStart(method, type)) {
+                return Optional.empty();
+            }
+            // A hand-over waits for a transaction, so it must not skip half of the calls in it.
+            return transactions
+                    .again(candidate)
+                    .or(() -> candidate.admit().map(first -> SharedAdmission.of(candidate, first, false)))
+                    .or(() -> skip(method, annotation, candidate));
         }
         Term term = ofCaller.get();
         if (caller == null || !caller.cleansUp()) {
@@ -140,8 +160,8 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
         return Optional.of(candidate.admitWithin(term));
     }
 
-    private static Optional<Admission> skip(Method method, LeaderOnly annotation, ApplicationCandidate candidate) {
-        if (annotation.required() || Calls.hasResult(method)) {
+    private Optional<Admission> skip(Method method, LeaderOnly annotation, ApplicationCandidate candidate) {
+        if (annotation.required() || Calls.hasResult(method) || isCalledAtOnce(method)) {
             throw new NotLeaderException(method, candidate.name());
         }
         return Optional.empty();

@@ -16,6 +16,7 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
+import reactor.util.context.ContextView;
 
 /** Keeps reactive results within their term. A class of its own, because Reactor is optional. */
 final class ReactiveCalls {
@@ -31,15 +32,19 @@ final class ReactiveCalls {
      * Admits and calls the method at each subscription, because {@code @Scheduled} calls it only once. For a suspending
      * function, Spring's proxies pass a {@code Mono}, or a {@code Flux} for a flow.
      */
-    static Object proceed(ProxyMethodInvocation call, Admission.Gate gate) {
+    static Object proceed(ProxyMethodInvocation call, Admission.Gate gate, Calls calls) {
         CurrentTerm ofThread = CurrentTerm.INNERMOST.get();
         Flux<Object> admitted = Flux.deferContextual(context -> {
             CurrentTerm caller = context.getOrDefault(CurrentTerm.class, ofThread);
+            CallerTransactions transactions = calls.within(call, transactions(context));
             return Flux.using(
-                    () -> gate.admit(caller),
+                    () -> gate.admit(caller, transactions),
                     admission -> Mono.fromFuture(admission, true)
                             .flatMap(Mono::justOrEmpty)
-                            .flatMapMany(granted -> call(call, granted, caller)),
+                            .flatMapMany(granted -> {
+                                transactions.keep(granted);
+                                return call(call, granted, caller);
+                            }),
                     admission -> admission.thenAccept(granted -> granted.ifPresent(Admission::leave)));
         });
         ReactiveAdapter adapter = ADAPTERS.getAdapter(new MethodParameter(call.getMethod(), -1).getParameterType());
@@ -48,6 +53,13 @@ final class ReactiveCalls {
         return adapter == null || KotlinDetector.isSuspendingFunction(call.getMethod())
                 ? result
                 : adapter.fromPublisher(result);
+    }
+
+    /** Those of the subscribing thread count too: it may block for the result. */
+    private static CallerTransactions transactions(ContextView context) {
+        return Calls.TRANSACTIONS
+                ? Calls.transactionsOfThread().plus(ReactiveTransactions.of(context))
+                : CallerTransactions.NONE;
     }
 
     private static Flux<Object> call(ProxyMethodInvocation call, Admission admission, @Nullable CurrentTerm caller) {
@@ -61,6 +73,9 @@ final class ReactiveCalls {
             work = within(current, current.proceed(call.invocableClone(arguments)));
         } catch (Throwable failed) {
             work = Flux.error(failed);
+        }
+        if (Calls.TRANSACTIONS && DeclaredTransactions.isTransactional(call)) {
+            work = ReactiveTransactions.outlastingCancellation(work, admission);
         }
         Mono<Object> left = Mono.fromFuture(admission::leave, true).then(Mono.empty());
         return work.onErrorResume(failure -> left.then(Mono.error(failure))).concatWith(left);

@@ -10,10 +10,13 @@ import java.lang.annotation.Target;
  * Runs a method under a {@linkplain io.mandate.election.DistributedLock lock}, on any instance. {@link CurrentTerm#get}
  * is the lock's term within, for guards.
  *
- * <p>The lock is taken before a transaction of the method begins, and unlocked after its commit. A call that holds the
- * lock already goes on in the same term. If the method returns a future or a reactive type, or is a {@code suspend}
- * function, the lock is held until that completes, and that is cancelled if the lock is lost. No thread is interrupted.
- * As with {@code @Transactional}, a call from within the same bean is not intercepted.
+ * <p>The lock is taken before a transaction of the method begins. It is held until the transaction that the method
+ * works in has completed, also if that is the caller's, whose commit fails if the lock was lost. A call or a
+ * transaction that holds the lock already goes on in the same term.
+ *
+ * <p>If the method returns a future or a reactive type, or is a {@code suspend} function, the lock is held until that
+ * completes, and that is cancelled if the lock is lost. No thread is interrupted. As with {@code @Transactional}, a
+ * call from within the same bean is not intercepted.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -4,6 +4,7 @@ import io.mandate.election.DistributedLock;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.LockHandle;
 import io.mandate.election.Term;
+import io.mandate.election.spi.retry.Causes;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
@@ -42,11 +43,16 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
     private record Lock(
             Method method, String name, Optional<Expression> key, Duration timeout, Optional<Duration> holdLimit) {}
 
+    /** Two application contexts can have locks of one name in different stores. */
+    private record Key(WithLockAdvisor context, String name) {}
+
+    private final Calls calls;
     private final Supplier<Elections> elections;
     private final AnnotationTexts texts;
     private final Map<MethodClassKey, Lock> locks = new ConcurrentHashMap<>();
 
-    WithLockAdvisor(ObjectProvider<Elections> elections, AnnotationTexts texts) {
+    WithLockAdvisor(ObjectProvider<Elections> elections, AnnotationTexts texts, Calls calls) {
+        this.calls = calls;
         this.elections = SingletonSupplier.of(elections::getObject);
         this.texts = texts;
         setAdvice((MethodInterceptor) this::invoke);
@@ -127,7 +133,7 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
         Lock lock = lock(call.getMethod(), AopUtils.getTargetClass(bean));
         String name = lock.name
                 + lock.key.map(key -> "/" + key(lock, key, bean, call)).orElse("");
-        return Calls.proceed(call, caller -> admit(lock, name, caller));
+        return calls.proceed(call, (caller, transactions) -> admit(lock, name, caller, transactions));
     }
 
     private static String key(Lock lock, Expression key, Object bean, MethodInvocation call) {
@@ -143,25 +149,35 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
         }
     }
 
-    /** The lock object stays open, so that its lease serves the next call. */
-    private CompletableFuture<Optional<Admission>> admit(Lock lock, String name, @Nullable CurrentTerm caller) {
+    private CompletableFuture<Optional<Admission>> admit(
+            Lock lock, String name, @Nullable CurrentTerm caller, CallerTransactions transactions) {
         Optional<Term> held = CurrentTerm.of(name, caller);
         if (held.isPresent()) {
             held.get().requireValid(Duration.ZERO);
             return CompletableFuture.completedFuture(held.map(Admission::ofCaller));
         }
-        CompletableFuture<LockHandle> acquired = lock.timeout.isZero()
-                ? open(lock, name).tryAcquireAsync().orTimeout(TRY_SECONDS_MAX, TimeUnit.SECONDS)
-                : open(lock, name).acquireAsync().orTimeout(lock.timeout.toNanos(), TimeUnit.NANOSECONDS);
-        return acquired.handle((handle, failure) -> {
+        Key key = new Key(this, name);
+        DistributedLock opened = open(lock, name);
+        CompletableFuture<Admission> admitted =
+                transactions.lock(key, lock.timeout, timeout -> acquire(lock, opened, key, timeout));
+        return admitted.handle((admission, failure) -> {
             if (failure != null) {
                 throw new LockNotAcquiredException(
                         ClassUtils.getQualifiedMethodName(lock.method) + " did not get the lock " + name + " within "
                                 + lock.timeout
                                 + ": another call holds it, or the store does not answer; try again later",
-                        failure);
+                        Causes.unwrap(failure));
             }
-            return Optional.of(new Admission(handle.term(), handle::unlock));
+            return Optional.of(admission);
         });
+    }
+
+    /** The lock object stays open, so that its lease serves the next call. */
+    private static CompletableFuture<Admission> acquire(Lock lock, DistributedLock opened, Key key, Duration timeout) {
+        CompletableFuture<LockHandle> acquired = timeout.isZero()
+                ? opened.tryAcquireAsync().orTimeout(TRY_SECONDS_MAX, TimeUnit.SECONDS)
+                : opened.acquireAsync().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return acquired.thenApply(handle ->
+                SharedAdmission.of(key, new Admission(handle.term(), handle::unlock), lock.holdLimit.isPresent()));
     }
 }

@@ -61,6 +61,10 @@ class DeferredWorkTest {
             return Mono.deferContextual(context -> Mono.just(context.get(Term.class)));
         }
 
+        Mono<Integer> count(AtomicInteger calls) {
+            return Mono.just(calls.incrementAndGet());
+        }
+
         Mono<Void> nothing(Runnable work) {
             return Mono.fromRunnable(work);
         }
@@ -77,6 +81,22 @@ class DeferredWorkTest {
 
         assertThat(leader.elsewhere().join().election()).isEqualTo("shop");
         assertThatThrownBy(follower.elsewhere()::join).hasCauseInstanceOf(NotLeaderException.class);
+    }
+
+    @Test
+    void withoutDeferralAReactiveMethodIsCalledAtOnceAndAFollowerThrows() {
+        String atOnce = "mandate.methods.defer-reactive=false";
+        Deferred leader = instances.leader(atOnce, Deferred.class).getBean(Deferred.class);
+        Deferred follower = instances.start(atOnce, Deferred.class).getBean(Deferred.class);
+
+        AtomicInteger calls = new AtomicInteger();
+
+        Mono<Integer> called = leader.count(calls);
+
+        assertThat(calls).hasValue(1);
+        assertThat(called.block()).isEqualTo(1);
+        assertThatThrownBy(follower::term).isInstanceOf(NotLeaderException.class);
+        assertThatThrownBy(() -> follower.nothing(() -> {})).isInstanceOf(NotLeaderException.class);
     }
 
     @Test

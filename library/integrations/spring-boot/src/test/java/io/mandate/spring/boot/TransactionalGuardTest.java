@@ -3,6 +3,7 @@ package io.mandate.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.LockHandle;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.OutcomeUnknownException;
@@ -215,6 +216,52 @@ class TransactionalGuardTest {
         });
 
         assertThat(invoices()).containsExactly("last");
+    }
+
+    static class Pool {
+        @Bean
+        DataSource dataSource() {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID());
+            pool.setMaximumPoolSize(1);
+            return pool;
+        }
+
+        @Bean
+        PlatformTransactionManager transactions(DataSource dataSource) {
+            return new JdbcTransactionManager(dataSource);
+        }
+    }
+
+    @EnableTransactionManagement
+    static class Orders {
+        private final TransactionalGuards guards;
+
+        Orders(TransactionalGuards guards) {
+            this.guards = guards;
+        }
+
+        @WithLock(name = "order", key = "#id")
+        @Transactional
+        public void ship(int id) {
+            guards.of("order-" + id).fence(CurrentTerm.get());
+        }
+    }
+
+    @Test
+    void aGuardForEachKeyNeedsNoSecondConnectionAndItsFenceWillExpire() {
+        ApplicationContext small = instances.start("", Pool.class, Orders.class);
+        Orders orders = small.getBean(Orders.class);
+
+        orders.ship(1);
+        new TransactionTemplate(small.getBean(PlatformTransactionManager.class)).executeWithoutResult(outer -> {
+            orders.ship(2);
+            orders.ship(2);
+        });
+
+        assertThat(new JdbcTemplate(small.getBean(DataSource.class))
+                        .queryForList("SELECT election FROM mandate_fence WHERE resource LIKE ' due %'", String.class))
+                .containsExactlyInAnyOrder("order-1", "order-2");
     }
 
     @Test

@@ -11,8 +11,10 @@ import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.first
 import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.future.future
+import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.withContext
 import org.slf4j.MDC
+import reactor.core.publisher.Mono
 
 /** Work that finds its term on another thread, and then waits to be cancelled. */
 class EndlessCoroutine {
@@ -66,6 +68,8 @@ class CoroutineCalls(private val methods: SuspendingMethods) {
     fun lead(work: EndlessCoroutine): CompletableFuture<*> = GlobalScope.future { methods.lead(work) }
 
     fun lockTwice(id: Int): CompletableFuture<List<Term>> = GlobalScope.future { methods.lock(id, methods) }
+
+    fun lockInReactor(id: Int): Mono<List<Term>> = mono { methods.lock(id, methods) }
 
     fun firstNumber(): CompletableFuture<Int> = GlobalScope.future { methods.numbers().first() }
 }

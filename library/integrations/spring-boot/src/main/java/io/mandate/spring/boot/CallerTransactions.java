@@ -1,0 +1,75 @@
+package io.mandate.spring.boot;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The transactions around a call.
+ *
+ * @param open those that have not completed, the outermost first. Even a suspended one waits for the call, so the call
+ *     must not wait for its locks
+ * @param active those of them in which the call works
+ */
+record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active) {
+    static final CallerTransactions NONE = new CallerTransactions(List.of(), List.of());
+
+    CallerTransactions plus(CallerTransactions inner) {
+        return new CallerTransactions(
+                Stream.concat(open.stream(), inner.open.stream()).toList(),
+                Stream.concat(active.stream(), inner.active.stream()).toList());
+    }
+
+    CallerTransactions suspended() {
+        return new CallerTransactions(open, List.of());
+    }
+
+    /** Lets an admission last until the active transactions have completed. */
+    void keep(Admission admission) {
+        admission.shared().ifPresent(shared -> active.forEach(transaction -> transaction.keep(shared)));
+    }
+
+    /** Admits a call to a term that one of the transactions keeps. */
+    Optional<Admission> again(Object key) {
+        for (KeptAdmissions transaction : open) {
+            Optional<Admission> kept = transaction.again(key);
+            if (kept.isPresent()) {
+                return kept;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Admits a call to a lock. Futures and reactive calls of one transaction can overlap, and must exclude each other
+     * although they share the lock. So they take turns.
+     *
+     * @param acquire gets the lock from the store, within the rest of the timeout
+     */
+    CompletableFuture<Admission> lock(
+            Object key, Duration timeout, Function<Duration, CompletableFuture<Admission>> acquire) {
+        if (open.isEmpty()) {
+            return acquire.apply(timeout);
+        }
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        CompletableFuture<Void> turn = open.get(0).queue(key, left);
+        Function<Void, CompletableFuture<Admission>> admit = itsTurn -> again(key)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> acquire.apply(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()))));
+        // On the thread of the call before, a long queue would overflow the stack.
+        CompletableFuture<Admission> admitted = turn.isDone()
+                ? turn.thenCompose(admit)
+                : turn.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).thenComposeAsync(admit);
+        return admitted.whenComplete((admission, failure) -> {
+                    if (failure != null) {
+                        left.complete(null);
+                    }
+                })
+                .thenApply(admission -> admission.afterLeaving(() -> left.complete(null)));
+    }
+}

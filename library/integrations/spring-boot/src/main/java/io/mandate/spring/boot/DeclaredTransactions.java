@@ -1,0 +1,55 @@
+package io.mandate.spring.boot;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+
+/** Reads the {@code @Transactional} of a call. A class of its own, because Spring's transactions are optional. */
+final class DeclaredTransactions {
+    private DeclaredTransactions() {}
+
+    /** Whether the method has a transaction attribute that takes effect within the admission. */
+    static boolean isTransactional(MethodInvocation call) {
+        return attribute(call).isPresent();
+    }
+
+    /**
+     * Whether none of the method's work is in the caller's transaction. With several managers, the method may suspend
+     * the transaction of one and write in that of another.
+     */
+    static boolean suspendsCaller(MethodInvocation call, ListableBeanFactory beans) {
+        return attribute(call)
+                        .map(TransactionAttribute::getPropagationBehavior)
+                        .filter(propagation -> propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                                || propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED)
+                        .isPresent()
+                && beans.getBeanNamesForType(TransactionManager.class).length == 1;
+    }
+
+    /** Asks the proxy, because an application may have ordered its transactions before the admission. */
+    private static Optional<TransactionAttribute> attribute(MethodInvocation call) {
+        if (!(call instanceof ProxyMethodInvocation proxied && proxied.getProxy() instanceof Advised proxy)) {
+            return Optional.empty();
+        }
+        Class<?> type = AopUtils.getTargetClass(proxy);
+        return Stream.of(proxy.getAdvisors())
+                .dropWhile(advisor -> !(advisor instanceof LeaderOnlyAdvisor || advisor instanceof WithLockAdvisor))
+                .map(Advisor::getAdvice)
+                .flatMap(advice -> advice instanceof TransactionInterceptor transactions
+                        ? Stream.ofNullable(transactions.getTransactionAttributeSource())
+                        : Stream.empty())
+                .map(source -> source.getTransactionAttribute(call.getMethod(), type))
+                .filter(Objects::nonNull)
+                .findFirst();
+    }
+}

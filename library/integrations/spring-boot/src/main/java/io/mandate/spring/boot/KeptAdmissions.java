@@ -1,0 +1,74 @@
+package io.mandate.spring.boot;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The admissions that one transaction keeps until it has completed. Thread-safe. */
+final class KeptAdmissions {
+    /** With the transaction's own share of each. */
+    private final Map<SharedAdmission, Admission> kept = new LinkedHashMap<>();
+
+    private final Map<Object, SharedAdmission> latest = new HashMap<>();
+
+    /** For each lock, completes when the calls that have come so far have left. */
+    private final Map<Object, CompletableFuture<Void>> queues = new ConcurrentHashMap<>();
+
+    private boolean completed;
+
+    synchronized void keep(SharedAdmission shared) {
+        if (!completed && !kept.containsKey(shared)) {
+            shared.enter().ifPresent(own -> kept.put(shared, own));
+            latest.put(shared.key(), shared);
+        }
+    }
+
+    /** Admits a further call to a term that is kept, unless that is over. */
+    synchronized Optional<Admission> again(Object key) {
+        return Optional.ofNullable(latest.get(key))
+                .filter(shared -> !shared.term().remaining().isZero())
+                .flatMap(SharedAdmission::enter);
+    }
+
+    /**
+     * Queues a call for a lock.
+     *
+     * @param left completes when the call has left or given up
+     * @return completes when all earlier calls have
+     */
+    CompletableFuture<Void> queue(Object key, CompletableFuture<Void> left) {
+        CompletableFuture<Void> last = new CompletableFuture<>();
+        CompletableFuture<Void> before = queues.put(key, last);
+        CompletableFuture<Void> turn = before == null ? CompletableFuture.completedFuture(null) : before;
+        turn.runAfterBoth(left, () -> {
+            queues.remove(key, last);
+            last.complete(null);
+        });
+        return turn.copy();
+    }
+
+    /** Called before the commit; throws if a term was lost. */
+    synchronized void requireHeld() {
+        kept.keySet().forEach(SharedAdmission::requireHeld);
+    }
+
+    synchronized boolean isCompleted() {
+        return completed;
+    }
+
+    /** Leaves all admissions. Harmless when repeated. */
+    CompletableFuture<Void> complete() {
+        List<Admission> shares;
+        synchronized (this) {
+            completed = true;
+            shares = List.copyOf(kept.values());
+            kept.clear();
+            latest.clear();
+        }
+        return CompletableFuture.allOf(shares.stream().map(Admission::leave).toArray(CompletableFuture<?>[]::new));
+    }
+}

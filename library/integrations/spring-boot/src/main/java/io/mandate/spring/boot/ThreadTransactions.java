@@ -1,0 +1,160 @@
+package io.mandate.spring.boot;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Follows the transactions of each thread. A class of its own, because Spring's transactions are optional.
+ *
+ * <p>Spring's synchronization shows only the innermost transaction, and none of a manager that has turned it off, as
+ * those of Kafka and JMS have. So this post-processor listens to each manager that is a bean. The transactions of other
+ * managers, and those that a container has begun, are found by their synchronization.
+ */
+final class ThreadTransactions implements BeanPostProcessor {
+    /** The outermost first; null if there is none. */
+    private static final ThreadLocal<@Nullable List<Open>> OPEN = new ThreadLocal<>();
+
+    private static final Object UNKNOWN_MANAGER = new Object();
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof AbstractPlatformTransactionManager manager) {
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            listeners.removeIf(Listener.class::isInstance);
+            listeners.add(new Listener());
+            manager.setTransactionExecutionListeners(listeners);
+        }
+        return bean;
+    }
+
+    static CallerTransactions current() {
+        boolean isActual = TransactionSynchronizationManager.isActualTransactionActive();
+        if (isActual
+                && TransactionSynchronizationManager.isSynchronizationActive()
+                && open().stream().noneMatch(each -> each.synchronizes && !each.suspended)) {
+            begin(new Open(UNKNOWN_MANAGER, null, true));
+        }
+        List<Open> open = open();
+        List<KeptAdmissions> active = new ArrayList<>();
+        Set<Object> managers = new HashSet<>();
+        for (int i = open.size() - 1; i >= 0; i--) {
+            Open each = open.get(i);
+            // A manager suspends its transaction for a new one, or for work without any. Another manager suspends only
+            // the synchronization, and the call can still write in the transaction.
+            boolean isLeftOut = i == open.size() - 1 && each.suspended && !isActual;
+            if (managers.add(each.manager) && !isLeftOut) {
+                active.add(each.admissions);
+            }
+        }
+        return new CallerTransactions(open.stream().map(each -> each.admissions).toList(), active);
+    }
+
+    /** Forgets those that have completed, which JTA may have done on another thread. */
+    private static List<Open> open() {
+        List<Open> open = OPEN.get();
+        if (open != null) {
+            open.removeIf(each -> each.admissions.isCompleted());
+        }
+        if (open == null || open.isEmpty()) {
+            OPEN.remove();
+            return new ArrayList<>();
+        }
+        return open;
+    }
+
+    private static void begin(Open transaction) {
+        if (transaction.synchronizes) {
+            TransactionSynchronizationManager.registerSynchronization(transaction);
+        }
+        List<Open> open = open();
+        open.add(transaction);
+        OPEN.set(open);
+    }
+
+    /** One transaction; a savepoint is none. */
+    private static final class Open implements TransactionSynchronization {
+        final KeptAdmissions admissions = new KeptAdmissions();
+        final Object manager;
+        final @Nullable TransactionExecution execution;
+        final boolean synchronizes;
+        boolean suspended;
+
+        Open(Object manager, @Nullable TransactionExecution execution, boolean synchronizes) {
+            this.manager = manager;
+            this.execution = execution;
+            this.synchronizes = synchronizes;
+        }
+
+        @Override
+        public void suspend() {
+            suspended = true;
+        }
+
+        @Override
+        public void resume() {
+            suspended = false;
+        }
+
+        @Override
+        public void beforeCommit(boolean readOnly) {
+            if (!readOnly) {
+                admissions.requireHeld();
+            }
+        }
+
+        /** Waits, so that the caller's next try finds the locks free. */
+        @Override
+        public void afterCompletion(int status) {
+            admissions.complete().join();
+            open();
+        }
+    }
+
+    /** Listens to one manager, and stands for it. */
+    private static final class Listener implements TransactionExecutionListener {
+        @Override
+        public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
+            if (failure == null && execution.isNewTransaction()) {
+                begin(new Open(
+                        this,
+                        execution,
+                        execution instanceof DefaultTransactionStatus status && status.isNewSynchronization()));
+            }
+        }
+
+        /** Comes after all synchronizations, which may have made further calls. */
+        @Override
+        public void beforeCommit(TransactionExecution execution) {
+            find(execution).ifPresent(open -> open.beforeCommit(execution.isReadOnly()));
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
+            end(execution);
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
+            end(execution);
+        }
+
+        private static void end(TransactionExecution execution) {
+            find(execution).ifPresent(open -> open.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN));
+        }
+
+        private static Optional<Open> find(TransactionExecution execution) {
+            return open().stream().filter(each -> each.execution == execution).findFirst();
+        }
+    }
+}
