@@ -68,6 +68,14 @@ public final class ApplicationCandidate {
         return schedules;
     }
 
+    /**
+     * Lets a hand-over go on although open transactions of this thread have made {@link LeaderOnly} calls. They then
+     * commit outside of the term. This is for a test that runs within a transaction, and would wait for itself.
+     */
+    public void releaseFromTransactions() {
+        Calls.transactionsOfThread().open().forEach(transaction -> transaction.release(this));
+    }
+
     void add(LeaderJob job) {
         jobs.add(job);
     }

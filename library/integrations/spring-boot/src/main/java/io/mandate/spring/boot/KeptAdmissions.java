@@ -51,6 +51,11 @@ final class KeptAdmissions {
         return turn.copy();
     }
 
+    /** Leaves the latest admission with a key before the transaction has completed. */
+    synchronized void release(Object key) {
+        Optional.ofNullable(latest.remove(key)).map(kept::remove).ifPresent(Admission::leave);
+    }
+
     /** Called before the commit; throws if a term was lost. */
     synchronized void requireHeld() {
         kept.keySet().forEach(SharedAdmission::requireHeld);

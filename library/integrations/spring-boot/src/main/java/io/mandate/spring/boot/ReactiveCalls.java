@@ -16,7 +16,6 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
-import reactor.util.context.ContextView;
 
 /** Keeps reactive results within their term. A class of its own, because Reactor is optional. */
 final class ReactiveCalls {
@@ -33,16 +32,23 @@ final class ReactiveCalls {
      * function, Spring's proxies pass a {@code Mono}, or a {@code Flux} for a flow.
      */
     static Object proceed(ProxyMethodInvocation call, Admission.Gate gate, Calls calls) {
+        boolean suspends = KotlinDetector.isSuspendingFunction(call.getMethod());
         CurrentTerm ofThread = CurrentTerm.INNERMOST.get();
         Flux<Object> admitted = Flux.deferContextual(context -> {
             CurrentTerm caller = context.getOrDefault(CurrentTerm.class, ofThread);
-            CallerTransactions transactions = calls.within(call, transactions(context));
+            CallerTransactions ofContext =
+                    Calls.TRANSACTIONS ? ReactiveTransactions.of(context) : CallerTransactions.NONE;
+            CallerTransactions transactions = Calls.transactionsOfThread().plus(ofContext);
+            Thread subscriber = Thread.currentThread();
             return Flux.using(
                     () -> gate.admit(caller, transactions),
                     admission -> Mono.fromFuture(admission, true)
                             .flatMap(Mono::justOrEmpty)
                             .flatMapMany(granted -> {
-                                transactions.keep(granted);
+                                // The dispatcher of a coroutine may take it back to the subscriber's thread.
+                                boolean worksOnThread = suspends || Thread.currentThread() == subscriber;
+                                calls.within(call, worksOnThread ? transactions : ofContext)
+                                        .keep(granted);
                                 return call(call, granted, caller);
                             }),
                     admission -> admission.thenAccept(granted -> granted.ifPresent(Admission::leave)));
@@ -50,16 +56,7 @@ final class ReactiveCalls {
         ReactiveAdapter adapter = ADAPTERS.getAdapter(new MethodParameter(call.getMethod(), -1).getParameterType());
         boolean many = adapter != null && adapter.isMultiValue();
         Publisher<Object> result = many ? admitted : admitted.singleOrEmpty();
-        return adapter == null || KotlinDetector.isSuspendingFunction(call.getMethod())
-                ? result
-                : adapter.fromPublisher(result);
-    }
-
-    /** Those of the subscribing thread count too: it may block for the result. */
-    private static CallerTransactions transactions(ContextView context) {
-        return Calls.TRANSACTIONS
-                ? Calls.transactionsOfThread().plus(ReactiveTransactions.of(context))
-                : CallerTransactions.NONE;
+        return adapter == null || suspends ? result : adapter.fromPublisher(result);
     }
 
     private static Flux<Object> call(ProxyMethodInvocation call, Admission admission, @Nullable CurrentTerm caller) {

@@ -319,9 +319,20 @@ class CallsInTransactionsTest {
     }
 
     @Test
-    void aTransactionKeepsTheLockOfAReactiveCallThatItBlocksFor() {
+    void reactiveCallsThatATransactionBlocksForDoNotWaitForIt() {
         inTransaction(() -> {
-            accounts.reactive(1).repeat(1).doOnNext(terms::add).blockLast();
+            assertThat(accounts.withdraw(1)).isSameAs(accounts.reactive(1).block());
+            assertThat(accounts.reactive(2).repeat(1).collectList().block()).hasSize(2);
+        });
+    }
+
+    @Test
+    void aTransactionKeepsTheLockOfACoroutineThatItBlocksFor() {
+        CoroutineCalls calls =
+                new CoroutineCalls(instances.start("", SuspendingMethods.class).getBean(SuspendingMethods.class));
+        inTransaction(() -> {
+            terms.addAll(calls.lockBlocking(7));
+            terms.addAll(calls.lockBlocking(7));
             assertHeld();
         });
         assertReleased();
@@ -367,6 +378,18 @@ class CallsInTransactionsTest {
         });
 
         assertThat(terms.get(0).ended().get()).isEqualTo(TermEnd.RESIGNED);
+    }
+
+    @Test
+    void aTestCanHandOverWithinItsOwnTransaction() {
+        ApplicationCandidate candidate =
+                context.getBean(ApplicationCandidates.class).in("");
+        inTransaction(() -> {
+            Term term = accounts.lead();
+            candidate.releaseFromTransactions();
+            candidate.election().orElseThrow().resign();
+            assertThat(term.ended().join()).isEqualTo(TermEnd.RESIGNED);
+        });
     }
 
     @Test

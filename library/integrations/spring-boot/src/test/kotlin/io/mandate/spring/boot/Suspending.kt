@@ -12,6 +12,7 @@ import kotlinx.coroutines.flow.first
 import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.future.future
 import kotlinx.coroutines.reactor.mono
+import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import org.slf4j.MDC
 import reactor.core.publisher.Mono
@@ -70,6 +71,8 @@ class CoroutineCalls(private val methods: SuspendingMethods) {
     fun lockTwice(id: Int): CompletableFuture<List<Term>> = GlobalScope.future { methods.lock(id, methods) }
 
     fun lockInReactor(id: Int): Mono<List<Term>> = mono { methods.lock(id, methods) }
+
+    fun lockBlocking(id: Int): List<Term> = runBlocking { methods.lock(id, null) }
 
     fun firstNumber(): CompletableFuture<Int> = GlobalScope.future { methods.numbers().first() }
 }

@@ -130,6 +130,7 @@ public final class TestLeadership {
         eventually(
                 "another instance campaigns",
                 () -> rival.election.candidates().join().contains(rival.election.candidate()));
+        candidates.in(election).releaseFromTransactions();
         candidates.in(election).election().ifPresent(Election::resign);
         return rival.await();
     }

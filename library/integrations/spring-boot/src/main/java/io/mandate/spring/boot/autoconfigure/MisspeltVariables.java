@@ -48,7 +48,7 @@ final class MisspeltVariables {
                 .min(Comparator.comparingInt(name -> distance(letters(name), letters)))
                 .orElseThrow();
         boolean close = distance(letters(nearest), letters) <= Math.max(1, (letters.length() - OURS.length()) / 4);
-        if (close || variable.matches("(?i)mandate[._](elections|store|guard|jobs|move)[._].+")) {
+        if (close || variable.matches("(?i)mandate[._](elections|store|guard|jobs|methods|move)[._].+")) {
             String section = nearest.substring(0, nearest.lastIndexOf('.') + 1);
             List<String> others = known.stream()
                     .filter(name -> name.startsWith(section) && name.indexOf('.', section.length()) < 0)

@@ -2,6 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.JobProperties;
+import io.mandate.spring.boot.MethodProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class PropertyWarnings implements BindHandler {
             "mandate", MandateProperties.class,
             "mandate.store", StoreProperties.class,
             "mandate.guard", GuardProperties.class,
+            "mandate.methods", MethodProperties.class,
             "mandate.move", MoveProperties.class,
             "mandate.jobs", JobProperties.class);
 
