@@ -2,8 +2,11 @@ package io.mandate.election.store.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.election.DistributedLock;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
+import io.mandate.election.LockHandle;
+import io.mandate.election.Schedule;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.ConditionalPut;
 import io.mandate.election.store.LeaseStore;
@@ -13,6 +16,7 @@ import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -100,6 +104,49 @@ class EmulatedLeasesCostTest {
         assertThat(idleRequestsPerSecond("1 election, 10 candidates, TTL " + ttlSeconds + " s"))
                 .isLessThanOrEqualTo(12);
         assertThat(leads).filteredOn(CompletableFuture::isDone).hasSize(1);
+    }
+
+    @Test
+    void aNightlyJobInThreeProcesses() {
+        start(3);
+        for (int i = 0; i < 3; i++) {
+            processes
+                    .get(i)
+                    .election(stores.get(i), i)
+                    .name("shop")
+                    .candidate("process-" + i)
+                    .ttl(Duration.ofSeconds(5))
+                    .executor(new VirtualExecutor(processes.get(i)))
+                    .join()
+                    .schedule(Schedule.cron("0 0 3 * * *", ZoneOffset.UTC))
+                    .start((term, slot) -> {});
+        }
+
+        assertThat(idleRequestsPerSecond("1 job, 3 processes")).isLessThanOrEqualTo(2.1);
+    }
+
+    /** A read and a write to enter, a list, two reads and a write to leave; a few for the lease and the origin. */
+    @Test
+    void anUncontendedLockTakesSixRequests() {
+        start(1);
+        DistributedLock lock = processes
+                .get(0)
+                .election(stores.get(0), 0)
+                .name("stock")
+                .executor(new VirtualExecutor(processes.get(0)))
+                .lock();
+        int calls = 100;
+        Traffic before = records.traffic();
+
+        for (int call = 0; call < calls; call++) {
+            CompletableFuture<LockHandle> held = lock.acquireAsync();
+            assertThat(time.runUntil(held::isDone, MEASURED)).isTrue();
+            time.runFor(Duration.ofMillis(10));
+            CompletableFuture<?> released = held.join().unlock();
+            assertThat(time.runUntil(released::isDone, MEASURED)).isTrue();
+        }
+
+        assertThat(records.traffic().since(before).requests()).isLessThan(6L * calls + calls / 2);
     }
 
     @Test

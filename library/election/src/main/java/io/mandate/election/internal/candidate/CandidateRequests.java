@@ -9,6 +9,7 @@ import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
 /** Sends the requests of one candidacy to the store, and turns the answers into its events. Runs on the loop. */
 final class CandidateRequests {
     private static final Logger LOG = LoggerFactory.getLogger(CandidateRequests.class);
+    /** On a store without leases a watch begins with two reads, and most locks are released before this time. */
+    private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
 
     private final StoreLoop loop;
     private final LeaseStore store;
@@ -148,9 +151,14 @@ final class CandidateRequests {
                     candidacy.accept(new CandidacyEvent.Changed());
                 }
             });
-            watch = key.equals(CandidateKeys.prefix(options.name()))
-                    ? watchAll(key, changed)
-                    : store.watch(key, changed);
+            if (key.equals(CandidateKeys.prefix(options.name()))) {
+                watch = watchAll(key, changed);
+            } else if (key.equals(ownKey) && store.guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER) {
+                watch = loop.scheduler().schedule(OWN_WATCH_DELAY_NANOS, () -> watch = store.watch(key, changed))
+                        ::cancel;
+            } else {
+                watch = store.watch(key, changed);
+            }
         }
     }
 

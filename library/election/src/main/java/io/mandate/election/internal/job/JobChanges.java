@@ -14,8 +14,11 @@ import java.util.function.Consumer;
  * Runs on the loop.
  */
 final class JobChanges {
-    /** A store without leases polls for a watch every second, which an idle application should not pay for. */
-    private static final long POLL_NANOS = 3_000_000_000L;
+    /**
+     * A store without leases polls for a watch every second, which an idle application should not pay for. This is a
+     * little less than the pause between a leader's polls of its election, so that one request makes both.
+     */
+    private static final long POLL_NANOS = 4_500_000_000L;
 
     private final LeaseStore store;
     private final Scheduler loop;

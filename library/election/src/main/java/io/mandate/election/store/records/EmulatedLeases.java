@@ -171,7 +171,10 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     public CompletionStage<List<Entry>> list(String prefix, int limit) {
         RequestLimits.requirePrefix(prefix);
         RequestLimits.requireLimit(limit);
-        return ask(() -> keys.list(prefix).thenApply(all -> all.subList(0, Math.min(limit, all.size()))));
+        return ask(() -> {
+            watches.pollWithRead();
+            return keys.list(prefix).thenApply(all -> all.subList(0, Math.min(limit, all.size())));
+        });
     }
 
     @Override

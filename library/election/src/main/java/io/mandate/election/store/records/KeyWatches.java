@@ -43,6 +43,7 @@ final class KeyWatches implements Keys.Listener {
     /** The same for a leader. With the drift bound, this leaves 0.09 of 1.2 TTLs for the requests of a take-over. */
     private static final int LEADER_LAGS_PER_TTL = 10;
 
+    private static final int RIDING_RECORDS_MAX = 8;
     private static final int LEADER_RENEWALS_PER_TTL = 3;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -201,9 +202,20 @@ final class KeyWatches implements Keys.Listener {
     private void poll() {
         timer = null;
         wakeAt = null;
+        pollThoseDueSoon();
+    }
+
+    /** Adds the polls that are due soon to a read, unless many lists in a row would each have to go through them. */
+    void pollWithRead() {
+        if (watched.size() <= RIDING_RECORDS_MAX) {
+            pollThoseDueSoon();
+        }
+    }
+
+    /** They are read in one request. */
+    private void pollThoseDueSoon() {
         Moment now = loop.now();
         for (WatchedRecord record : List.copyOf(watched.values())) {
-            // Those that are due soon are read in the same request.
             if (record.due != null && record.due.nanosSince(now) <= pauseNanos(record, now) / 4) {
                 poll(record);
             }
