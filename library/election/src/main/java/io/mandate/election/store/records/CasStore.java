@@ -63,6 +63,34 @@ public interface CasStore extends AutoCloseable {
     CompletionStage<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary);
 
+    /**
+     * Whether a write with a {@link Witness} can succeed at present. It saves the read before the write.
+     *
+     * @since 0.1
+     */
+    default boolean checksWitness() {
+        return false;
+    }
+
+    /**
+     * As {@link #compareAndSet(String, String, String, String)}, and only if the witness had its version at a moment
+     * between this call and the write. A store may refuse for no reason, as it does by default.
+     *
+     * @since 0.1
+     */
+    default CompletionStage<Optional<String>> compareAndSet(
+            String name, String expectedVersion, String content, String summary, Witness witness) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /**
+     * Another record on which a write depends.
+     *
+     * @param version as it was read or written last
+     * @since 0.1
+     */
+    record Witness(String name, String version) {}
+
     /** Longest summary of a record. */
     int SUMMARY_CHARS_MAX = 200;
 

@@ -51,6 +51,21 @@ final class CheckedCasStore implements CasStore {
     }
 
     @Override
+    public boolean checksWitness() {
+        return adapter.checksWitness();
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> compareAndSet(
+            String name, String expectedVersion, String content, String summary, Witness witness) {
+        return AdapterCall.ask(
+                adapter,
+                "compareAndSet",
+                () -> adapter.compareAndSet(name, expectedVersion, content, summary, witness),
+                Objects::nonNull);
+    }
+
+    @Override
     public Watch watch(String name, Runnable changed) {
         return adapter.watch(name, changed);
     }

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * has ended, reads ignore the key, and the next write to its record removes it. Confined to the loop.
  *
  * <p>One write to a record is under way at a time. Changes that come meanwhile are made together by the next one.
+ *
+ * <p>A write follows a read of the record and of the leases of the changed keys. If that is one lease of this client,
+ * and the store can check it with the write, both are taken to be as they were last. A refusal then costs one request.
  */
 final class Keys {
     /** Receives the content of a record whenever it was read or written. */
@@ -89,9 +92,15 @@ final class Keys {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Found> eldest) {
-            return size() > REMEMBERED_MAX;
+            if (size() <= REMEMBERED_MAX) {
+                return false;
+            }
+            unshared.remove(eldest.getKey());
+            return true;
         }
     };
+    /** Remembered records that nobody else had changed when this client last came back to put a key there. */
+    private final Set<String> unshared = new HashSet<>();
 
     Keys(Records records, Leases leases, Scheduler loop, RandomGenerator random, Listener listener) {
         this.records = records;
@@ -146,6 +155,7 @@ final class Keys {
             remembered.put(name, found);
         } else {
             remembered.remove(name);
+            unshared.remove(name);
         }
         listener.found(name, found.keys);
         return found;
@@ -318,11 +328,39 @@ final class Keys {
             Set<Long> named = new HashSet<>();
             changes.forEach(change -> named.add(change.leaseId));
             named.remove(0L);
+            Found last = remembered.get(name);
+            if (last == null
+                    || refusals > 0
+                    || !records.checksWitness()
+                    || !(named.isEmpty() || unshared.contains(name))) {
+                return readAndWrite(changes, named, last);
+            }
+            Set<Long> involved = new HashSet<>(named);
+            involved.addAll(replacedLeases(last.keys, changes, named));
+            Optional<CasStore.Witness> witness =
+                    involved.size() == 1 ? leases.witness(involved.iterator().next()) : Optional.empty();
+            return witness.isEmpty()
+                    ? readAndWrite(changes, named, last)
+                    : write(changes, last, witness.get())
+                            .thenCompose(written -> written
+                                    ? CompletableFuture.completedFuture(true)
+                                    : readAndWrite(changes, named, last));
+        }
+
+        private CompletableFuture<Boolean> readAndWrite(
+                List<Change<?>> changes, Set<Long> named, @Nullable Found last) {
             CompletableFuture<Set<Long>> namedEnded = leases.endedAmong(named);
             return readRecord(name)
                     .thenCombine(namedEnded, (found, ended) -> found)
-                    .thenCompose(found -> leases.endedAmong(replacedLeases(found.keys, changes, named))
-                            .thenCompose(ended -> write(changes, found)));
+                    .thenCompose(found -> {
+                        if (!found.isStill(last)) {
+                            unshared.remove(name);
+                        } else if (!named.isEmpty() && remembered.containsKey(name)) {
+                            unshared.add(name);
+                        }
+                        return leases.endedAmong(replacedLeases(found.keys, changes, named))
+                                .thenCompose(ended -> write(changes, found, null));
+                    });
         }
 
         private Collection<Long> replacedLeases(KeysRecord keys, List<Change<?>> changes, Set<Long> except) {
@@ -331,7 +369,9 @@ final class Keys {
             return leasesOf(keys, entry -> changed.contains(entry.key()), except);
         }
 
-        private CompletableFuture<Boolean> write(List<Change<?>> changes, Found found) {
+        /** @param witness null if the record has just been read; otherwise only a write proves the answers */
+        private CompletableFuture<Boolean> write(
+                List<Change<?>> changes, Found found, CasStore.@Nullable Witness witness) {
             KeysRecord next =
                     found.keys.without(entry -> entry.leaseId() != 0 && leases.isKnownToHaveEnded(entry.leaseId()));
             List<Runnable> answers = new ArrayList<>();
@@ -344,12 +384,17 @@ final class Keys {
                 }
             }
             if (!writes || next.equals(found.keys)) {
-                answers.forEach(Runnable::run);
-                return CompletableFuture.completedFuture(true);
+                if (witness == null) {
+                    answers.forEach(Runnable::run);
+                }
+                return CompletableFuture.completedFuture(witness == null);
             }
             KeysRecord written = next;
             String content = written.content();
-            return records.compareAndSet(name, found.record.version(), content, written.summary())
+            String expected = found.record.version();
+            return (witness == null
+                            ? records.compareAndSet(name, expected, content, written.summary())
+                            : records.compareAndSet(name, expected, content, written.summary(), witness))
                     .thenApply(version -> {
                         if (version.isPresent()) {
                             VersionedRecord record = new VersionedRecord(content, version.get(), found.record.epoch());

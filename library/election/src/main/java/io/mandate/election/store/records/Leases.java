@@ -267,6 +267,13 @@ final class Leases {
         return Optional.ofNullable(held.get(numberOf(leaseId))).filter(last -> last.lease.leaseId() == leaseId);
     }
 
+    /** The record of a lease as this client wrote it last. While the record is so, the lease lives. */
+    Optional<CasStore.Witness> witness(long leaseId) {
+        return heldHere(leaseId)
+                .filter(last -> hasTimeLeftHere(leaseId) && !isKnownToHaveEnded(leaseId))
+                .map(last -> new CasStore.Witness(nameOf(numberOf(leaseId)), last.version));
+    }
+
     /** Whether no observer can have ended a lease, because it was written here lately. It may have been revoked. */
     boolean hasTimeLeftHere(long leaseId) {
         return heldHere(leaseId)

@@ -100,9 +100,20 @@ final class Records {
             String name, String expectedVersion, String content, String summary) {
         Supplier<CompletionStage<Optional<String>>> request =
                 () -> store.compareAndSet(name, expectedVersion, content, summary);
-        if (CasStore.isLease(name)) {
-            return ask(request);
-        }
+        return CasStore.isLease(name) ? ask(request) : inTurn(request);
+    }
+
+    boolean checksWitness() {
+        return store.checksWitness();
+    }
+
+    /** For a record of keys. */
+    CompletableFuture<Optional<String>> compareAndSet(
+            String name, String expectedVersion, String content, String summary, CasStore.Witness witness) {
+        return inTurn(() -> store.compareAndSet(name, expectedVersion, content, summary, witness));
+    }
+
+    private CompletableFuture<Optional<String>> inTurn(Supplier<CompletionStage<Optional<String>>> request) {
         Write write = new Write(request, new CompletableFuture<>());
         writes.add(write);
         sendWrites();

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table behind the {@link Safeguards} of its database. What was found out about that is found out again after a
- * failure and after some seconds: the server behind an address changes, and so do its settings. Thread-safe.
+ * failure and after some seconds: the server behind an address changes, and so do its settings. On PostgreSQL each read
+ * has the settings too, and takes the place of that check while they are the same. Thread-safe.
  *
  * <p>Where commits wait for a replica, a row can be read that no replica has: before the wait (AFTER_COMMIT), or after
  * it was cancelled. A candidate whose write timed out would find its key, and lead with a token that a failover loses;
@@ -62,10 +63,12 @@ final class CheckedTable {
     /** As {@link CasStore#readAll}. */
     List<VersionedRecord> read(Connection connection, List<String> names, Duration limit) throws SQLException {
         return use(connection, limit, (table, session) -> {
-            List<VersionedRecord> found = table.read(connection, names);
+            RecordTable.Read read = table.read(connection, names);
+            List<VersionedRecord> found = read.records();
+            confirm(connection, read.settings());
             if (!areReplicated(names, found)) {
                 long startNanos = clock.getAsLong();
-                if (session.waitsForReplica()) {
+                if (!PostgresSafeguards.showsNoStandbys(read.settings()) && session.waitsForReplica()) {
                     try {
                         writeBarrier(
                                 connection,
@@ -88,6 +91,18 @@ final class CheckedTable {
         });
     }
 
+    private void confirm(Connection connection, String settings) throws SQLException {
+        Known database = known;
+        if (database == null || settings.isEmpty()) {
+            return;
+        }
+        if (settings.equals(database.found.settings())) {
+            known = new Known(database.found, clock.getAsLong(), new AtomicBoolean());
+        } else {
+            discover(connection);
+        }
+    }
+
     /**
      * Leases do not matter: a holder counts only on acknowledged renewals, so its term is over when an observer ends
      * its lease, whether or not that write survives.
@@ -107,14 +122,16 @@ final class CheckedTable {
     private void writeBarrier(Connection connection, RecordTable table, String timeline) throws SQLException {
         for (int tries = 0; tries < BARRIER_TRIES_MAX; tries++) {
             String name = BARRIERS + ThreadLocalRandom.current().nextInt(BARRIER_ROWS);
-            String version = table.read(connection, List.of(name)).get(0).version();
+            String version =
+                    table.read(connection, List.of(name)).records().get(0).version();
             // Behind a pooler, two statements on one connection may reach two servers.
             if (!RecordVersion.parse(version).timeline().equals(timeline)) {
                 throw new StoreException(
                         "the database of table " + discovery.table() + " has failed over during a read: ask again");
             }
-            if (table.write(connection, name, version, "barrier", "whether a replica has what was read")
-                    .isPresent()) {
+            RecordTable.Write barrier =
+                    new RecordTable.Write(name, version, "barrier", "whether a replica has what was read", null);
+            if (table.write(connection, barrier).isPresent()) {
                 return;
             }
         }
@@ -123,12 +140,11 @@ final class CheckedTable {
     }
 
     /** As {@link CasStore#compareAndSet}. */
-    Optional<String> write(
-            Connection connection, String name, String expectedVersion, String content, String summary, Duration limit)
-            throws SQLException {
+    Optional<String> write(Connection connection, RecordTable.Write write, Duration limit) throws SQLException {
+        String name = write.name();
         return use(connection, limit, (table, session) -> {
             long startNanos = clock.getAsLong();
-            Optional<String> written = table.write(connection, name, expectedVersion, content, summary);
+            Optional<String> written = table.write(connection, write);
             if (written.isPresent()) {
                 session.confirmWrite();
                 if (!CasStore.isLease(name) && isInTime(startNanos, limit)) {
@@ -137,6 +153,12 @@ final class CheckedTable {
             }
             return written;
         });
+    }
+
+    /** As {@link CasStore#checksWitness}. */
+    boolean checksWitness() {
+        Known database = known;
+        return database != null && database.found.sql().isPostgresItself();
     }
 
     /** A later answer may be that of a commit whose wait the statement's timeout has cancelled. */

@@ -19,6 +19,16 @@ interface Connections extends AutoCloseable {
     /** In the place of {@link #giveBack}, for a connection that is broken or leads to the wrong server. */
     void discard(Connection connection) throws SQLException;
 
+    /** Whether the application may lack a connection for each one that the store keeps. */
+    default boolean areScarce() {
+        return false;
+    }
+
+    /** Whether a connection that was taken here is the store's own, so that nobody else will use its session. */
+    default boolean isOwn(Connection connection) {
+        return false;
+    }
+
     /** Whether all its connections are those of a data source, which may have no more than one. */
     default boolean isBorrowed() {
         return false;

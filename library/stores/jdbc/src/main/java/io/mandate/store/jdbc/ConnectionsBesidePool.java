@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Connections like those of a pool, which the application cannot take. If the server admits no more than the pool has,
  * they are borrowed from it. Thread-safe.
+ *
+ * <p>The server may limit the connections of both together. While the pool waits for a login, the store therefore keeps
+ * only the one connection on which its lease depends.
  */
 final class ConnectionsBesidePool implements Connections {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionsBesidePool.class);
@@ -22,13 +25,18 @@ final class ConnectionsBesidePool implements Connections {
             + "|DriverManager|SimpleDriver)DataSource|.*\\$EmbeddedDataSourceProxy");
 
     private static final long LOGIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Longer than the pauses of HikariCP between two logins that are refused. */
+    private static final long SCARCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private final DataSource source;
     private final DriverConnections own;
     private final Connections pool;
     private final AtomicBoolean warned = new AtomicBoolean();
     private volatile long nextLoginNanos = System.nanoTime();
+    private volatile long scarceUntilNanos = System.nanoTime();
 
     private ConnectionsBesidePool(Login login, DataSource pool) {
+        this.source = pool;
         this.own = new DriverConnections(login);
         this.pool = Connections.of(pool);
     }
@@ -64,7 +72,8 @@ final class ConnectionsBesidePool implements Connections {
     @Override
     public Connection take(int testSeconds) throws SQLException {
         if (nextLoginNanos - System.nanoTime() > 0) {
-            return pool.take();
+            Connection idle = own.takeIdle(testSeconds);
+            return idle == null ? pool.take() : idle;
         }
         try {
             return own.take(testSeconds);
@@ -72,6 +81,7 @@ final class ConnectionsBesidePool implements Connections {
             if (SqlFailures.isUnreachable(refused)) {
                 throw refused;
             }
+            scarceUntilNanos = System.nanoTime() + SCARCE_NANOS;
             Connection borrowed = pool.take();
             nextLoginNanos = System.nanoTime() + LOGIN_PAUSE_NANOS;
             if (!warned.getAndSet(true)) {
@@ -83,12 +93,28 @@ final class ConnectionsBesidePool implements Connections {
 
     @Override
     public void giveBack(Connection connection) throws SQLException {
-        (own.hasLent(connection) ? own : pool).giveBack(connection);
+        (own.isOwn(connection) ? own : pool).giveBack(connection);
+        if (PoolLogins.needsLogin(source)) {
+            scarceUntilNanos = System.nanoTime() + SCARCE_NANOS;
+        }
+        if (areScarce()) {
+            own.closeSpares();
+        }
+    }
+
+    @Override
+    public boolean areScarce() {
+        return scarceUntilNanos - System.nanoTime() > 0;
+    }
+
+    @Override
+    public boolean isOwn(Connection connection) {
+        return own.isOwn(connection);
     }
 
     @Override
     public void discard(Connection connection) throws SQLException {
-        (own.hasLent(connection) ? own : pool).discard(connection);
+        (own.isOwn(connection) ? own : pool).discard(connection);
     }
 
     @Override

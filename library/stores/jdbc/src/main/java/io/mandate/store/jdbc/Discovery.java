@@ -15,8 +15,12 @@ import org.slf4j.LoggerFactory;
 final class Discovery {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
-    /** How to use a database. */
-    record Found(RecordSql sql, Safeguards safeguards) {}
+    /**
+     * How to use a database.
+     *
+     * @param settings the value of {@link RecordSql#settings} with which this holds; empty if reads do not tell
+     */
+    record Found(RecordSql sql, Safeguards safeguards, String settings) {}
 
     private final JdbcOptions options;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
@@ -60,7 +64,7 @@ final class Discovery {
             case SPANNER_POSTGRESQL -> used -> beginOnSpanner(used, "SPANNER.");
             case H2, POSTGRESQL -> any -> Safeguards.Session.PLAIN;
         };
-        return new Found(new RecordSql(dialect, table(), dialect.role()), safeguards);
+        return new Found(new RecordSql(dialect, table(), dialect.role()), safeguards, "");
     }
 
     /** Requests that come together all look, and the first answer holds. */

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,8 @@ final class DriverConnections implements Connections {
      */
     private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+    /** Of a spare connection. The one that was used last stays. */
+    static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** An address can move to another server while the former one goes on answering. */
     static final long AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
@@ -81,15 +83,23 @@ final class DriverConnections implements Connections {
 
     @Override
     public Connection take(int testSeconds) throws SQLException {
+        Connection kept = takeIdle(testSeconds);
+        long now = clock.getAsLong();
+        return kept == null ? taken(login.open(), now) : kept;
+    }
+
+    /** Returns an open connection that works; null if that would take a login. */
+    @Nullable
+    Connection takeIdle(int testSeconds) throws SQLException {
         Idle kept = idle.poll();
         long now = clock.getAsLong();
         if (kept == null) {
-            return taken(login.open(), now);
+            return null;
         }
         boolean trusted = kept.slow || now - kept.sinceNanos < TRUSTED_NANOS;
         if (!(trusted ? !kept.connection.isClosed() : works(kept.connection, testSeconds))) {
             discard(kept.connection);
-            return taken(login.open(), now);
+            return null;
         }
         if (now - kept.loginNanos >= AGE_NANOS_MAX && now - nextReplacementNanos >= 0 && !replacing.getAndSet(true)) {
             nextReplacementNanos = now + REPLACEMENT_PAUSE_NANOS;
@@ -124,8 +134,8 @@ final class DriverConnections implements Connections {
         return connection;
     }
 
-    /** Whether a connection was taken here, and is not back. */
-    boolean hasLent(Connection connection) {
+    @Override
+    public boolean isOwn(Connection connection) {
         return lent.containsKey(connection);
     }
 
@@ -139,6 +149,15 @@ final class DriverConnections implements Connections {
                     closed || kept.loginNanos - retiredUntilNanos <= 0 || now - kept.sinceNanos >= IDLE_NANOS_MAX;
             if (unwanted && idle.remove(kept)) {
                 closeQuietly(kept.connection);
+            }
+        }
+    }
+
+    /** Closes all idle connections but the one that was used last. */
+    void closeSpares() {
+        for (Idle spare : idle.stream().skip(1).toList()) {
+            if (idle.remove(spare)) {
+                closeQuietly(spare.connection);
             }
         }
     }

@@ -91,8 +91,9 @@ public record JdbcOptions(
      * On PostgreSQL: hears of changes at once, by {@code LISTEN}, and not only by polling; so a successor leads within
      * milliseconds after a leader has resigned. All processes of an election should have this option.
      *
-     * @param direct one connection of it, or {@linkplain JdbcStore#on(DataSource, JdbcOptions) like its own}, is kept
-     *     while the store is open; it must not lead through PgBouncer in transaction mode, which loses notifications
+     * @param direct must not lead through PgBouncer in transaction mode, which loses notifications. One connection of
+     *     it, or {@linkplain JdbcStore#on(DataSource, JdbcOptions) like its own}, is kept while the store is open. If
+     *     the store logs in beside this very pool, it listens on the connection of its requests
      */
     public JdbcOptions notifications(DataSource direct) {
         return new JdbcOptions(table, replication, timeout, direct, timeoutFollowsTtl);

@@ -12,21 +12,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The records of a store in its table. Thread-safe. */
 final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     static final int RECORD_BYTES_MAX = 250_000;
 
+    /** Where a store hears of changes. */
+    enum Hears {
+        NOWHERE,
+        /** On a direct connection that does nothing else. */
+        APART,
+        BETWEEN_REQUESTS,
+        /** If the requests reach PostgreSQL without a pooler. */
+        BETWEEN_DIRECT_REQUESTS
+    }
+
     private final CasGuarantees guarantees;
     private final Connections connections;
     private final RequestTimeout timeout;
     private final Requests requests;
-    private final @Nullable Notifications notifications;
+    private final @Nullable Listening notifications;
     private final RecordWatches watches = new RecordWatches();
     private final CheckedTable table;
-    /** Connections that lead past a pooler, if the user has named any. */
+    /** For connections that are kept. They lead past a pooler, if the user has named any. */
     private final Connections direct;
 
     private final Set<KeptConnection> kept = ConcurrentHashMap.newKeySet();
@@ -40,25 +49,36 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
      * @param listening where to hear of changes; null for nowhere
      */
     JdbcRecords(Connections connections, @Nullable Connections listening, JdbcOptions options) {
-        this(connections, listening, Notifications::new, options, null);
+        this(
+                connections,
+                listening == null ? connections : listening,
+                listening == null ? Hears.NOWHERE : Hears.APART,
+                options,
+                null);
     }
 
     JdbcRecords(
             Connections connections,
-            @Nullable Connections listening,
-            BiFunction<Connections, RecordWatches, Notifications> listen,
+            Connections direct,
+            Hears hears,
             JdbcOptions options,
             @Nullable TableOfPool ofPool) {
         this.connections = connections;
-        this.direct = listening == null ? connections : listening;
-        this.table = new CheckedTable(options, ofPool, listening != null, System::nanoTime);
+        this.direct = direct;
+        this.table = new CheckedTable(options, ofPool, hears != Hears.NOWHERE, System::nanoTime);
         // A database whose failovers could lose commits unnoticed is refused when it is known: by each request.
         this.guarantees =
                 CasGuarantees.of("database table " + options.table(), true).withRecordBytesMax(RECORD_BYTES_MAX);
         this.requests =
                 new Requests(connections, guarantees.store(), options.timeout().toMillis());
         this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
-        this.notifications = listening == null ? null : listen.apply(listening, watches);
+        this.notifications = switch (hears) {
+            case NOWHERE -> null;
+            case APART -> new Notifications(direct, watches);
+            case BETWEEN_REQUESTS, BETWEEN_DIRECT_REQUESTS ->
+                new NotificationsBetweenRequests(
+                        requests, connections, timeout, watches, hears == Hears.BETWEEN_DIRECT_REQUESTS);
+        };
     }
 
     @Override
@@ -97,8 +117,23 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     @Override
     public CompletableFuture<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary) {
+        return write(new RecordTable.Write(name, expectedVersion, content, summary, null));
+    }
+
+    @Override
+    public boolean checksWitness() {
+        return table.checksWitness();
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> compareAndSet(
+            String name, String expectedVersion, String content, String summary, Witness witness) {
+        return write(new RecordTable.Write(name, expectedVersion, content, summary, witness));
+    }
+
+    private CompletableFuture<Optional<String>> write(RecordTable.Write write) {
         Duration limit = timeout.present();
-        return ask(name, limit, connection -> table.write(connection, name, expectedVersion, content, summary, limit))
+        return ask(write.name(), limit, connection -> table.write(connection, write, limit))
                 .exceptionallyCompose(failure ->
                         // It is known that nothing was written, and the read that follows a refusal says why.
                         UnsuitableServerException.hasPreventedWrite(failure)
@@ -112,7 +147,7 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
                 CasStore.isLease(name) ? requests.askForLease(limit, request) : requests.ask(limit, request);
         answer.thenRun(() -> checkIfDue(limit));
         if (notifications != null) {
-            notifications.mustNotStarve(answer);
+            notifications.asked(answer);
         }
         return answer;
     }
@@ -159,10 +194,11 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     public void close() {
         closed = true;
         kept.forEach(KeptConnection::close);
-        requests.close();
         if (notifications != null) {
             notifications.close();
         }
+        requests.close();
+        direct.close();
         connections.close();
     }
 }

@@ -19,8 +19,8 @@ import javax.sql.DataSource;
  * definition for migrations. All processes must use the same table: write its schema too if connections of the data
  * source do not always have the same one. Nobody else may write to it, and its rows must not be deleted.
  *
- * <p>A store uses 4 connections at a time, not counting those that hang. Its threads are its own, so it never uses the
- * connection of a caller's transaction.
+ * <p>An idle store uses one connection, and a busy one up to 4, not counting those that hang. Its threads are its own,
+ * so it never uses the connection of a caller's transaction.
  */
 public final class JdbcStore {
     private JdbcStore() {}
@@ -41,7 +41,15 @@ public final class JdbcStore {
      */
     public static LeaseStore on(DataSource dataSource, JdbcOptions options) {
         ConnectionsBesidePool.warnIfImpossible(dataSource);
-        return new EmulatedLeases(records(dataSource, options, ConnectionsBesidePool::ifPossible));
+        Optional<Login> login = PoolLogins.of(dataSource);
+        return login.isPresent() && dataSource.equals(options.notifications())
+                ? listening(dataSource, login.get(), JdbcRecords.Hears.BETWEEN_REQUESTS, options)
+                : new EmulatedLeases(records(dataSource, options, ConnectionsBesidePool::ifPossible));
+    }
+
+    private static LeaseStore listening(DataSource pool, Login login, JdbcRecords.Hears hears, JdbcOptions options) {
+        return new EmulatedLeases(new JdbcRecords(
+                ConnectionsBesidePool.ifPossible(pool), new DriverConnections(login), hears, options, null));
     }
 
     /**
@@ -53,12 +61,7 @@ public final class JdbcStore {
         Optional<Login> login = PoolLogins.of(dataSource);
         return login.isEmpty() || options.notifications() != null
                 ? on(dataSource, options)
-                : new EmulatedLeases(new JdbcRecords(
-                        ConnectionsBesidePool.ifPossible(dataSource),
-                        new DriverConnections(login.get()),
-                        Notifications::ifDirect,
-                        options,
-                        null));
+                : listening(dataSource, login.get(), JdbcRecords.Hears.BETWEEN_DIRECT_REQUESTS, options);
     }
 
     /**
@@ -85,6 +88,8 @@ public final class JdbcStore {
      * until now. The pool may choose a schema that the URL does not. So if the URL's table has no records, and the
      * pool's table in the same database has, the store uses that one. A table that is named with its schema is always
      * used, and so is a schema that only this URL names.
+     *
+     * <p>If the user and the password are those of the pool, each login has the ones that the pool has then.
      *
      * @param pool is asked for a connection before the first answer at most, and stays open when the store is closed
      * @since 0.1

@@ -9,7 +9,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,16 +55,34 @@ public final class JdbcStoreProvider implements StoreProvider {
         }
         Properties login = login(environment);
         properties.stringPropertyNames().forEach(name -> login.setProperty(name, properties.getProperty(name)));
-        DriverConnections connections = new DriverConnections(
+        Login opens =
                 environment.getOrDefault(PASSWORD_FILE, "").isEmpty() || properties.getProperty("password") != null
-                        ? Login.at(address, login, options.timeout())
-                        : passwordFile(environment).login(address, login, options.timeout()));
+                        ? withFixedOrPoolsLogin(address, login, options.timeout(), ofPool)
+                        : passwordFile(environment).login(address, login, options.timeout());
         return new EmulatedLeases(new JdbcRecords(
-                connections,
-                address.startsWith("jdbc:postgresql:") ? connections : null,
-                Notifications::new,
+                new DriverConnections(opens),
+                new DriverConnections(opens),
+                address.startsWith("jdbc:postgresql:") ? JdbcRecords.Hears.BETWEEN_REQUESTS : JdbcRecords.Hears.NOWHERE,
                 options,
                 ofPool));
+    }
+
+    /** A login that is the pool's own follows the pool's when that is rotated. */
+    private static Login withFixedOrPoolsLogin(
+            String address, Properties login, Duration timeout, @Nullable TableOfPool ofPool) {
+        if (ofPool == null || !login.containsKey("user")) {
+            return Login.at(address, login, timeout);
+        }
+        Map<String, String> atFirst = PoolLogins.credentials(ofPool.pool());
+        if (!Stream.of("user", "password")
+                .allMatch(name -> Objects.equals(login.getProperty(name), atFirst.get(name)))) {
+            return Login.at(address, login, timeout);
+        }
+        return () -> {
+            Properties present = new Properties(login);
+            PoolLogins.credentials(ofPool.pool()).forEach(present::setProperty);
+            return Login.at(address, present, timeout).open();
+        };
     }
 
     private static PasswordFile passwordFile(Map<String, String> environment) {

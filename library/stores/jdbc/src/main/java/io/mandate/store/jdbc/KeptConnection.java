@@ -142,6 +142,7 @@ final class KeptConnection implements LeaseBinding {
         long key = KEYS.nextLong(Long.MAX_VALUE);
         Queries.execute(connection, "SELECT pg_advisory_lock(" + key + ")");
         String named = "";
+        CompletableFuture<Boolean> stillSeen = CompletableFuture.completedFuture(true);
         try {
             while (!isClosed()) {
                 // An administrator who resets the statistics changes the name.
@@ -154,7 +155,12 @@ final class KeptConnection implements LeaseBinding {
                 }
                 for (int i = 0; i < WAITS_PER_TEST && !isClosed(); i++) {
                     PostgresDriver.awaitNotifications(connection, WAIT_MILLIS);
+                    if (!stillSeen.getNow(true)) {
+                        throw new SQLException("the store's other connections have moved to another server");
+                    }
                 }
+                // Not waited for: the end of this connection must be noticed at once.
+                stillSeen = isSeenByStore.apply(key).exceptionally(unanswered -> true);
             }
             return "";
         } finally {

@@ -15,12 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hears of changed records by PostgreSQL's notifications, on a connection and two threads that it keeps from the first
- * watch on. Only speed depends on it, because records are polled too. Thread-safe.
+ * Hears PostgreSQL's notifications on a connection of a data source that the user has named for them. It keeps that and
+ * two threads from the first watch on. Thread-safe.
  */
-final class Notifications {
+final class Notifications implements Listening {
     private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
-    private static final String CHANNEL = "mandate";
+    static final String CHANNEL = "mandate";
 
     /** How long a listener may outlive {@link #close}. */
     private static final int WAIT_MILLIS = 1_000;
@@ -38,7 +38,6 @@ final class Notifications {
     private final Transactions transactions = new Transactions();
     private final RecordWatches watches;
     private final int intervalMillis;
-    private final boolean onlyIfDirect;
     private final CountDownLatch closed = new CountDownLatch(1);
     private boolean begun;
     private volatile @Nullable Listener present;
@@ -49,24 +48,13 @@ final class Notifications {
     }
 
     Notifications(Connections connections, RecordWatches watches, int intervalMillis) {
-        this(connections, watches, intervalMillis, false);
-    }
-
-    private Notifications(Connections connections, RecordWatches watches, int intervalMillis, boolean onlyIfDirect) {
-        this.onlyIfDirect = onlyIfDirect;
         this.connections = connections;
         this.watches = watches;
         this.intervalMillis = intervalMillis;
     }
 
-    /**
-     * For a user who has not asked for them. A pooler may pass a connection that listens on to the application, whose
-     * driver would collect the notifications for ever.
-     *
-     * @param own closed if there is no use for them
-     */
-    static Notifications ifDirect(Connections own, RecordWatches watches) {
-        return new Notifications(own, watches, INTERVAL_MILLIS, true);
+    static void logThatCockroachHasNone() {
+        LOG.info("notifications-given-up cause=\"CockroachDB has none\" consequence=\"changes are polled\"");
     }
 
     /**
@@ -79,8 +67,8 @@ final class Notifications {
                 : " RETURNING pg_notify('" + CHANNEL + "', name)";
     }
 
-    /** Begins to listen if that has not begun, and returns whether it works already. */
-    synchronized boolean hears() {
+    @Override
+    public synchronized boolean hears() {
         if (!begun && !isClosed()) {
             begun = true;
             Daemons.start(this::supervise, "mandate-jdbc-notifications");
@@ -93,7 +81,8 @@ final class Notifications {
      * Stops listening for good if a request fails, and none has succeeded since the listener took its connection. That
      * connection is probably the only one of a pool, and JDBC has no way to ask.
      */
-    void mustNotStarve(CompletableFuture<?> request) {
+    @Override
+    public void asked(CompletableFuture<?> request) {
         Listener listener = present;
         if (listener == null || !listener.hears || listener.leavesRoom || !connections.isBorrowed()) {
             return;
@@ -113,7 +102,8 @@ final class Notifications {
         return closed.getCount() == 0;
     }
 
-    void close() {
+    @Override
+    public void close() {
         closed.countDown();
         connections.close();
     }
@@ -193,14 +183,9 @@ final class Notifications {
 
         /** Returns when the connection is old, so that its owner can replace it. */
         private boolean hear(Connection connection) throws SQLException {
-            Dialect dialect = Dialect.of(connection);
-            if (onlyIfDirect && !(dialect == Dialect.POSTGRESQL && PostgresDriver.isDirect(connection))) {
-                close();
-                return true;
-            }
-            if (dialect == Dialect.COCKROACHDB) {
+            if (Dialect.of(connection) == Dialect.COCKROACHDB) {
                 // It has no LISTEN, and each failure here would close the store's idle connections.
-                LOG.info("notifications-given-up cause=\"CockroachDB has none\" consequence=\"changes are polled\"");
+                logThatCockroachHasNone();
                 closed.countDown();
                 return true;
             }

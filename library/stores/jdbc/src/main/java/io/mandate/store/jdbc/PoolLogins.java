@@ -7,6 +7,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolLogins {
     private static final long START_POLL_MILLIS = 10;
+    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
+    private static final String TOMCAT = "org.apache.tomcat.jdbc.pool.DataSourceProxy";
+    private static final String DBCP = "org.apache.commons.dbcp2.BasicDataSource";
 
     private interface Reflective {
         Connection open(DataSource pool) throws SQLException, ReflectiveOperationException;
@@ -34,15 +39,50 @@ final class PoolLogins {
      * may choose another server or schema, where the store would find another table, and another leader.
      */
     static Optional<Login> of(DataSource pool) {
-        Method getConnection = method(pool, "getConnection");
-        return switch (getConnection == null
-                ? ""
-                : getConnection.getDeclaringClass().getName()) {
-            case "com.zaxxer.hikari.HikariDataSource" -> login(pool, PoolLogins::hikari);
-            case "org.apache.tomcat.jdbc.pool.DataSourceProxy" -> login(pool, PoolLogins::tomcat);
-            case "org.apache.commons.dbcp2.BasicDataSource" -> login(pool, PoolLogins::dbcp);
+        return switch (kindOf(pool)) {
+            case HIKARI -> login(pool, PoolLogins::hikari);
+            case TOMCAT -> login(pool, PoolLogins::tomcat);
+            case DBCP -> login(pool, PoolLogins::dbcp);
             default -> Optional.empty();
         };
+    }
+
+    private static String kindOf(DataSource pool) {
+        Method getConnection = method(pool, "getConnection");
+        return getConnection == null ? "" : getConnection.getDeclaringClass().getName();
+    }
+
+    /**
+     * Whether the application has all connections of the pool, and the pool may grow. HikariCP makes a caller wait for
+     * the login. The others fail the caller if it is refused, so there it counts before anybody asks.
+     */
+    static boolean needsLogin(DataSource pool) {
+        try {
+            return switch (kindOf(pool)) {
+                case HIKARI -> {
+                    Object running = get(pool, "getHikariPoolMXBean");
+                    yield running != null
+                            && number(running, "getThreadsAwaitingConnection") > 0
+                            && number(running, "getIdleConnections") == 0
+                            && number(running, "getTotalConnections") < number(pool, "getMaximumPoolSize");
+                }
+                // Its other getters would start a pool that was closed.
+                case TOMCAT -> number(pool, "getPoolSize") > 0 && needsLogin(pool, "getMaxActive");
+                case DBCP -> needsLogin(pool, "getMaxTotal");
+                default -> false;
+            };
+        } catch (ReflectiveOperationException inAnotherVersion) {
+            return false;
+        }
+    }
+
+    private static boolean needsLogin(DataSource pool, String maximum) throws ReflectiveOperationException {
+        int active = number(pool, "getNumActive");
+        return active > 0 && active != number(pool, maximum) && number(pool, "getNumIdle") == 0;
+    }
+
+    private static int number(Object of, String name) throws ReflectiveOperationException {
+        return (Integer) require(of, name);
     }
 
     private static Optional<Login> login(DataSource pool, Reflective reflective) {
@@ -67,13 +107,7 @@ final class PoolLogins {
             startHikari(pool);
         }
         DataSource driver = (DataSource) require(require(pool, "getHikariPoolMXBean"), "getUnwrappedDataSource");
-        Object provider = method(pool, "getCredentialsProvider") == null ? null : get(pool, "getCredentialsProvider");
-        Object credentials = pool;
-        if (provider != null) {
-            credentials = require(provider, "getCredentials");
-        } else if (overrides(pool, "getCredentials")) {
-            credentials = require(pool, "getCredentials");
-        }
+        Object credentials = credentialsOf(pool);
         String user = (String) get(credentials, "getUsername");
         return prepared(
                 get(pool, "getCatalog"),
@@ -82,6 +116,35 @@ final class PoolLogins {
                 user == null
                         ? driver.getConnection()
                         : driver.getConnection(user, (String) get(credentials, "getPassword")));
+    }
+
+    /** Returns an object with {@code getUsername} and {@code getPassword}. */
+    private static Object credentialsOf(DataSource pool) throws ReflectiveOperationException {
+        if (!kindOf(pool).equals(HIKARI)) {
+            return kindOf(pool).equals(TOMCAT) ? require(pool, "getPoolProperties") : pool;
+        }
+        Object provider = method(pool, "getCredentialsProvider") == null ? null : get(pool, "getCredentialsProvider");
+        if (provider != null) {
+            return require(provider, "getCredentials");
+        }
+        return overrides(pool, "getCredentials") ? require(pool, "getCredentials") : pool;
+    }
+
+    /** Returns the user and the password that a pool has now, as properties of a driver; empty if it does not tell. */
+    static Map<String, String> credentials(DataSource pool) {
+        Map<String, String> found = new HashMap<>();
+        try {
+            Object credentials = credentialsOf(pool);
+            if (get(credentials, "getUsername") instanceof String user) {
+                found.put("user", user);
+            }
+            if (get(credentials, "getPassword") instanceof String password) {
+                found.put("password", password);
+            }
+            return found;
+        } catch (ReflectiveOperationException | RuntimeException unknown) {
+            return Map.of();
+        }
     }
 
     /**

@@ -12,16 +12,27 @@ import java.util.Set;
 final class PostgresDriver {
     private PostgresDriver() {}
 
-    /** The payloads of the notifications that arrive within a time. Fails at once when the connection is closed. */
+    /**
+     * The payloads of the notifications of other sessions that arrive within a time. Fails at once when the connection
+     * is closed.
+     */
     static Set<String> awaitNotifications(Connection connection, int millis) throws SQLException {
         try {
             Class<?> driver = type(connection, "PGConnection");
             Object[] heard = (Object[])
                     driver.getMethod("getNotifications", int.class).invoke(connection.unwrap(driver), millis);
-            Method payload = type(connection, "PGNotification").getMethod("getParameter");
             Set<String> payloads = new HashSet<>();
-            for (Object notification : heard == null ? new Object[0] : heard) {
-                payloads.add((String) payload.invoke(notification));
+            if (heard == null || heard.length == 0) {
+                return payloads;
+            }
+            Class<?> type = type(connection, "PGNotification");
+            Method payload = type.getMethod("getParameter");
+            Method sender = type.getMethod("getPID");
+            Object self = driver.getMethod("getBackendPID").invoke(connection.unwrap(driver));
+            for (Object notification : heard) {
+                if (!self.equals(sender.invoke(notification))) {
+                    payloads.add((String) payload.invoke(notification));
+                }
             }
             return payloads;
         } catch (ReflectiveOperationException failure) {

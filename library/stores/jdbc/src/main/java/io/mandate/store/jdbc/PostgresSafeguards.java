@@ -22,13 +22,20 @@ final class PostgresSafeguards {
 
     private static final String STANDBYS = "SELECT current_setting('synchronous_standby_names')";
 
+    /** All that can change on a server with timelines without making a statement fail. */
+    private static final String SETTINGS = "concat((SELECT relpersistence FROM pg_class WHERE oid = to_regclass(?)),"
+            + " ' ', current_setting('fsync'), ' ', current_setting('synchronous_standby_names'))";
+
     private PostgresSafeguards() {}
 
     static Discovery.Found discover(Connection connection, Discovery discovery) throws SQLException {
         String table = discovery.table();
         String timeline = onPrimary(discovery.isDeclaredSynchronous() ? REPLICATED_COMMIT : LOCAL_COMMIT, TIMELINE);
         Safeguards safeguards = PostgresSafeguards::begin;
+        // Before the checks, so that a change during them is a change afterwards.
+        String settings = ask(connection, "SELECT " + SETTINGS, table).orElse("");
         if (!evaluates(connection, table, timeline)) {
+            settings = "";
             discovery.requireNoLoss(Dialect.POSTGRESQL, "PostgreSQL");
             timeline = onPrimary(REPLICATED_COMMIT, "''");
             if (!evaluates(connection, table, timeline)) {
@@ -48,7 +55,15 @@ final class PostgresSafeguards {
             // Not refused: Amazon Aurora and Neon have it off, and keep commits in their storage.
             discovery.mayLoseCommits("fsync is off", "set fsync = on, unless the storage is durable without it");
         }
-        return new Discovery.Found(new RecordSql(Dialect.POSTGRESQL, table, timeline), safeguards);
+        return new Discovery.Found(
+                new RecordSql(Dialect.POSTGRESQL, table, timeline, settings.isEmpty() ? "" : SETTINGS),
+                safeguards,
+                settings);
+    }
+
+    /** Whether a read has found that commits wait for no standby. */
+    static boolean showsNoStandbys(String settings) {
+        return settings.matches("\\w \\w+ ");
     }
 
     private static String onPrimary(String synchronousCommit, String value) {

@@ -7,8 +7,14 @@ package io.mandate.store.jdbc;
  * @param table as in {@link JdbcOptions#table}
  * @param timeline an expression for the timeline of the server; empty if there is none. A write names the timeline in
  *     which its writer has read, and so does nothing after a failover
+ * @param settings an expression for what else a read asks of the server, with the table's name as its parameter; empty
+ *     for nothing
  */
-record RecordSql(Dialect dialect, String table, String timeline) {
+record RecordSql(Dialect dialect, String table, String timeline, String settings) {
+    RecordSql(Dialect dialect, String table, String timeline) {
+        this(dialect, table, timeline, "");
+    }
+
     /** Whether it is PostgreSQL, and not only a database with its protocol. */
     boolean isPostgresItself() {
         return timeline.contains(PostgresSafeguards.TIMELINE);
@@ -26,13 +32,14 @@ record RecordSql(Dialect dialect, String table, String timeline) {
         return dialect.inSql(table);
     }
 
-    /** Returns timeline, name, version and content; at least one row if there is a timeline. */
+    /** Returns timeline, name, version, content and any settings; at least one row if there is a timeline. */
     String select(int names) {
         String where = " name IN (?" + ", ?".repeat(names - 1) + ")";
+        String more = settings.isEmpty() ? "" : ", " + settings;
         return timeline.isEmpty()
                 ? "SELECT '', name, version, content FROM " + name() + " WHERE" + where
-                : "SELECT timeline, name, version, content FROM (SELECT " + timeline + " AS timeline) server LEFT JOIN "
-                        + name() + " ON" + where;
+                : "SELECT timeline, name, version, content" + more + " FROM (SELECT " + timeline
+                        + " AS timeline) server LEFT JOIN " + name() + " ON" + where;
     }
 
     /** Also has the timeline as a parameter. Does nothing if there is such a record, or fails with a duplicate key. */
@@ -48,6 +55,11 @@ record RecordSql(Dialect dialect, String table, String timeline) {
     String update() {
         return "UPDATE " + name() + " SET version = ?, content = ?, summary = ? WHERE name = ? AND version = ?"
                 + (writesNameTimeline() ? " AND " + timeline + " = ?" : "");
+    }
+
+    /** What is added to {@link #update}, with the name and the version of the witness as parameters. */
+    String witness() {
+        return " AND EXISTS (SELECT 1 FROM " + name() + " witness WHERE witness.name = ? AND witness.version = ?)";
     }
 
     /** What an administrator has to run if the user may not create the table. */

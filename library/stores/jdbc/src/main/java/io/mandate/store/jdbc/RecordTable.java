@@ -1,6 +1,7 @@
 package io.mandate.store.jdbc;
 
 import io.mandate.election.store.records.CasStore.VersionedRecord;
+import io.mandate.election.store.records.CasStore.Witness;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -11,12 +12,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The table of the records. Each operation is one statement and a transaction of its own, so its result is the same at
  * every isolation level from READ COMMITTED up. Immutable.
  */
 final class RecordTable {
+    /** The arguments of a compare-and-set. */
+    record Write(
+            String name,
+            String expectedVersion,
+            String content,
+            String summary,
+            @Nullable Witness witness) {}
+
+    /** @param settings the value of {@link RecordSql#settings}; empty for none */
+    record Read(List<VersionedRecord> records, String settings) {}
+
     private final RecordSql sql;
     private final TableSetup setup;
     private final int timeoutSeconds;
@@ -31,22 +44,28 @@ final class RecordTable {
     }
 
     /** As {@link io.mandate.election.store.records.CasStore#readAll}. */
-    List<VersionedRecord> read(Connection connection, List<String> names) throws SQLException {
+    Read read(Connection connection, List<String> names) throws SQLException {
         return setup.run(connection, () -> select(connection, names));
     }
 
-    private List<VersionedRecord> select(Connection connection, List<String> names) throws SQLException {
+    private Read select(Connection connection, List<String> names) throws SQLException {
         // Powers of two, because databases and drivers keep a plan for each text of a statement.
         int places = Integer.highestOneBit(2 * names.size() - 1);
         Map<String, VersionedRecord> found = new HashMap<>();
         String timeline = "";
+        String settings = "";
+        boolean asks = !sql.settings().isEmpty();
         try (PreparedStatement statement = prepare(connection, sql.select(places))) {
+            if (asks) {
+                statement.setString(1, sql.table());
+            }
             for (int place = 0; place < places; place++) {
-                statement.setString(place + 1, names.get(Math.min(place, names.size() - 1)));
+                statement.setString(place + (asks ? 2 : 1), names.get(Math.min(place, names.size() - 1)));
             }
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
                     timeline = Discovery.requirePrimary(sql.table(), rows.getString(1));
+                    settings = asks ? rows.getString(5) : "";
                     String name = rows.getString(2);
                     if (name != null) {
                         found.put(name, record(rows.getString(3), timeline, rows.getBytes(4)));
@@ -55,7 +74,8 @@ final class RecordTable {
             }
         }
         VersionedRecord absent = record("", timeline, new byte[0]);
-        return names.stream().map(name -> found.getOrDefault(name, absent)).toList();
+        return new Read(
+                names.stream().map(name -> found.getOrDefault(name, absent)).toList(), settings);
     }
 
     private static VersionedRecord record(String stored, String timeline, byte[] content) {
@@ -64,24 +84,33 @@ final class RecordTable {
     }
 
     /** As {@link io.mandate.election.store.records.CasStore#compareAndSet}. */
-    Optional<String> write(Connection connection, String name, String expectedVersion, String content, String summary)
-            throws SQLException {
-        RecordVersion expected = RecordVersion.parse(expectedVersion);
+    Optional<String> write(Connection connection, Write write) throws SQLException {
+        String name = write.name;
+        Witness witness = write.witness;
+        RecordVersion expected = RecordVersion.parse(write.expectedVersion);
         RecordVersion next = expected.next();
         boolean creates = expected.stored().isEmpty();
+        if (witness != null && (creates || !sql.isPostgresItself())) {
+            return Optional.empty();
+        }
         boolean written = setup.run(connection, () -> {
-            try (PreparedStatement statement = prepare(connection, text(creates, name))) {
+            try (PreparedStatement statement = prepare(connection, text(creates, write))) {
                 statement.setString(1, next.stored());
-                statement.setBytes(2, content.getBytes(StandardCharsets.UTF_8));
+                statement.setBytes(2, write.content.getBytes(StandardCharsets.UTF_8));
                 // Any character set has these characters, and a summary is for people only.
-                statement.setString(3, summary.replaceAll("[^ -~]", "?"));
+                statement.setString(3, write.summary.replaceAll("[^ -~]", "?"));
                 statement.setString(4, name);
                 int place = 5;
                 if (!creates) {
                     statement.setString(place++, expected.stored());
                 }
                 if (sql.writesNameTimeline()) {
-                    statement.setString(place, expected.timeline());
+                    statement.setString(place++, expected.timeline());
+                }
+                if (witness != null) {
+                    statement.setString(place++, witness.name());
+                    statement.setString(
+                            place, RecordVersion.parse(witness.version()).stored());
                 }
                 boolean changed = hasWritten(statement, name);
                 if (sql.dialect() == Dialect.POSTGRESQL) {
@@ -98,8 +127,9 @@ final class RecordTable {
         return written ? Optional.of(next.toString()) : Optional.empty();
     }
 
-    private String text(boolean creates, String name) {
-        return sql.dialect().rowCount().text(creates ? sql.insert() : sql.update()) + notification(name);
+    private String text(boolean creates, Write write) {
+        String update = sql.update() + (write.witness == null ? "" : sql.witness());
+        return sql.dialect().rowCount().text(creates ? sql.insert() : update) + notification(write.name);
     }
 
     private String notification(String name) {

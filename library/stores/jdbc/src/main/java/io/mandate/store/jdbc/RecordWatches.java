@@ -1,6 +1,7 @@
 package io.mandate.store.jdbc;
 
 import io.mandate.election.store.Watch;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -31,8 +32,11 @@ final class RecordWatches {
         return watch;
     }
 
-    /** Calls back for the records that may have changed. */
-    void changed(Predicate<String> records) {
-        all.stream().filter(watch -> records.test(watch.record)).forEach(watch -> watch.changed.run());
+    /** Calls back for the records that may have changed, and returns whether any of them is watched. */
+    boolean changed(Predicate<String> records) {
+        List<RecordWatch> told =
+                all.stream().filter(watch -> records.test(watch.record)).toList();
+        told.forEach(watch -> watch.changed.run());
+        return !told.isEmpty();
     }
 }

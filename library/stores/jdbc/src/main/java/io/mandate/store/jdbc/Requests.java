@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +27,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A worker takes a connection, then the most urgent request that waits, and gives the connection back. Requests for
  * leases go first, and one of the connections is theirs alone.
+ *
+ * <p>Where another connection would take a login, requests take turns on one. There are more workers only under load,
+ * or behind a slow request.
  *
  * <p>A request fails when its time is over, whatever holds up its worker, and is not sent after that. The database ends
  * a statement that is overdue, and its connection is aborted soon after: the server may have disappeared without a
@@ -51,6 +55,12 @@ final class Requests {
 
     /** How often in the time of a request that waits it is seen whether a worker has become overdue. */
     private static final int LOOKS_PER_TIMEOUT = 4;
+    /** A request does not wait for a worker that has been busy for so long: about the time of a login. */
+    private static final long SLOW_MILLIS = 50;
+    /** So many requests at once are load. Two meet now and then in an idle store. */
+    private static final int LOAD_REQUESTS = 3;
+    /** How long requests no longer take turns after load or a slow request. */
+    private static final long PARALLEL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What to do on a connection. */
     interface Request<A> {
@@ -70,6 +80,8 @@ final class Requests {
     private final Set<Asked<?>> leases = new LinkedHashSet<>();
     private final Set<Asked<?>> others = new LinkedHashSet<>();
     private final Set<Asked<?>> unanswered = new LinkedHashSet<>();
+    private @Nullable Asked<?> background;
+    private long parallelUntilNanos = System.nanoTime();
     private boolean looksAgain;
     private boolean closed;
 
@@ -87,8 +99,13 @@ final class Requests {
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
         this.workers = new Workers(CONNECTIONS_MAX, timeoutNanos);
         AtomicLong created = new AtomicLong();
-        this.threads =
-                Executors.newCachedThreadPool(task -> Daemons.of(task, "mandate-jdbc-" + created.incrementAndGet()));
+        this.threads = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                DriverConnections.IDLE_NANOS_MAX,
+                TimeUnit.NANOSECONDS,
+                new SynchronousQueue<>(),
+                task -> Daemons.of(task, "mandate-jdbc-" + created.incrementAndGet()));
     }
 
     <A> CompletableFuture<A> ask(Duration limit, Request<A> request) {
@@ -98,6 +115,15 @@ final class Requests {
     /** As {@link #ask}, before all requests that are not for leases. */
     <A> CompletableFuture<A> askForLease(Duration limit, Request<A> request) {
         return enqueue(new Asked<>(request, leases, limit), LEASES_WAITING_MAX);
+    }
+
+    /**
+     * As {@link #ask}, for one task at a time that is worth no second connection, and may not reach the server at all.
+     */
+    synchronized <A> CompletableFuture<A> askInBackground(Duration limit, Request<A> request) {
+        Asked<A> asked = new Asked<>(request, others, limit);
+        background = asked;
+        return enqueue(asked, WAITING_MAX);
     }
 
     private synchronized <A> CompletableFuture<A> enqueue(Asked<A> asked, int waitingMax) {
@@ -126,28 +152,58 @@ final class Requests {
         unanswered.remove(asked);
     }
 
-    private void startWorkers() {
-        startWorkers(false);
+    private synchronized void startWorkers() {
+        newWorkers(false).forEach(this::start);
+    }
+
+    private void start(Workers.Worker worker) {
+        threads.execute(() -> {
+            Workers.Worker next = worker;
+            while (next != null) {
+                next = work(next);
+            }
+        });
     }
 
     /** @param connectionIsFree then no request should wait for a login that is under way */
-    private synchronized void startWorkers(boolean connectionIsFree) {
+    private List<Workers.Worker> newWorkers(boolean connectionIsFree) {
+        List<Workers.Worker> added = new ArrayList<>();
         if (closed) {
-            return;
+            return added;
         }
         long now = System.nanoTime();
         int servable = leases.size() + Math.min(others.size(), roomForKeys(now));
         int missing = servable - workers.count(Workers.Task.CONNECT, now);
-        for (int i = connectionIsFree && servable > 0 ? Math.max(1, missing) : missing;
-                i > 0 && workers.mayStart(now);
-                i--) {
-            Workers.Worker worker = workers.start(now);
-            threads.execute(() -> work(worker));
+        int waiting = leases.size() + others.size() - (others.contains(background) ? 1 : 0);
+        boolean borrowed = connections.isBorrowed();
+        if (connectionIsFree && servable > 0) {
+            missing = Math.max(1, missing);
         }
-        if (!looksAgain && !(leases.isEmpty() && others.isEmpty())) {
+        if (!borrowed && takeTurns(waiting, now)) {
+            missing = Math.min(missing, 1 - (connectionIsFree ? running(now) : workers.active(now)));
+        }
+        for (int i = missing; i > 0 && workers.mayStart(now); i--) {
+            added.add(workers.start(now));
+        }
+        if (!looksAgain && waiting > 0) {
             looksAgain = true;
-            after(timeoutMillis / LOOKS_PER_TIMEOUT, this::lookAgain);
+            long pauseMillis = timeoutMillis / LOOKS_PER_TIMEOUT;
+            after(borrowed ? pauseMillis : Math.min(pauseMillis, SLOW_MILLIS / 2), this::lookAgain);
         }
+        return added;
+    }
+
+    private int running(long now) {
+        return workers.count(Workers.Task.LEASES, now) + workers.count(Workers.Task.KEYS, now);
+    }
+
+    /** Whether one worker is enough. A lease never waits for a slow request, however scarce connections are. */
+    private boolean takeTurns(int waiting, long now) {
+        boolean slow = waiting > 0 && workers.hasSlowOne(TimeUnit.MILLISECONDS.toNanos(SLOW_MILLIS), now);
+        if (slow || waiting + running(now) >= LOAD_REQUESTS) {
+            parallelUntilNanos = now + PARALLEL_NANOS;
+        }
+        return connections.areScarce() ? !slow || leases.isEmpty() : parallelUntilNanos - now <= 0;
     }
 
     private synchronized void lookAgain() {
@@ -164,28 +220,38 @@ final class Requests {
         return CONNECTIONS_FOR_KEYS_MAX - workers.count(Workers.Task.KEYS, now);
     }
 
-    private void work(Workers.Worker worker) {
+    /** Returns the next worker for this thread; null if none is needed. */
+    private Workers.@Nullable Worker work(Workers.Worker worker) {
         boolean givenBack = false;
+        try {
+            givenBack = serve(worker);
+        } catch (Error defect) {
+            Thread thread = Thread.currentThread();
+            thread.getUncaughtExceptionHandler().uncaughtException(thread, defect);
+        }
+        return end(worker, givenBack);
+    }
+
+    /** Returns whether a connection was given back. */
+    private boolean serve(Workers.Worker worker) {
         try {
             Connection connection = connect(worker);
             if (connection == null) {
-                return;
+                return false;
             }
             Asked<?> asked = next(worker);
             if (asked == null || asked.runOn(connection)) {
                 connections.giveBack(connection);
-                givenBack = true;
-            } else {
-                connections.discard(connection);
+                return true;
             }
+            connections.discard(connection);
         } catch (SQLException | RuntimeException notClosed) {
             LOG.debug(
                     "connection-not-closed store=\"{}\" cause=\"{}\"",
                     LogText.escaped(store),
                     LogText.escaped(notClosed.getMessage()));
-        } finally {
-            end(worker, givenBack);
         }
+        return false;
     }
 
     private @Nullable Connection connect(Workers.Worker worker) {
@@ -239,16 +305,20 @@ final class Requests {
         return null;
     }
 
-    private synchronized void noteAnswer() {
-        workers.answered();
+    private synchronized void noteAnswer(Asked<?> asked) {
+        if (!asked.equals(background)) {
+            workers.answered();
+        }
     }
 
-    private synchronized void end(Workers.Worker worker, boolean givenBack) {
+    private synchronized Workers.@Nullable Worker end(Workers.Worker worker, boolean givenBack) {
         workers.end(worker);
-        startWorkers(givenBack);
+        List<Workers.Worker> added = newWorkers(givenBack);
+        added.stream().skip(1).forEach(this::start);
         if (closed && workers.isEmpty()) {
             threads.shutdown();
         }
+        return added.isEmpty() ? null : added.get(0);
     }
 
     private StoreException closed() {
@@ -296,14 +366,15 @@ final class Requests {
             boolean sound = true;
             try {
                 A value = transactions.run(connection, request);
-                noteAnswer();
+                noteAnswer(this);
                 // A commit that is cancelled while it waits for a replica reports success, so a late one proves
                 // nothing.
                 if (deadlineNanos - System.nanoTime() > 0) {
                     answer.complete(value);
                 }
             } catch (Throwable failure) {
-                sound = SqlFailures.leavesConnectionSound(failure);
+                sound = SqlFailures.leavesConnectionSound(failure)
+                        && !(connections.isOwn(connection) && SqlFailures.mayBeOfSession(failure));
                 if (deadlineNanos - System.nanoTime() > 0) {
                     fail(failure);
                 }

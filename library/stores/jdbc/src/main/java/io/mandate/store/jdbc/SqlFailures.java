@@ -34,6 +34,8 @@ final class SqlFailures {
     /** Class 42 nearly everywhere; PostgreSQL's missing schema; those of H2. */
     private static final Pattern DEFINITIONS = Pattern.compile("42.*|3F000|90079|90096");
 
+    /** The class of a user who is not accepted. */
+    private static final String AUTHORIZATION = "28";
     /** A broken connection; a read-only transaction; a server that shuts down; H2's broken connection. */
     private static final Pattern UNSOUND = Pattern.compile("08.*|25006|57P.*|90067|90098|90121");
 
@@ -52,6 +54,18 @@ final class SqlFailures {
                 && !(failure instanceof SQLRecoverableException)
                 && !UNSOUND.matcher(state(failure)).matches()
                 && !UNSOUND_CODES.contains(failure.getErrorCode());
+    }
+
+    /**
+     * Whether a new login may not have this failure. The session of a user who was dropped stays open, and sees no
+     * table or has no rights.
+     */
+    static boolean mayBeOfSession(Throwable thrown) {
+        if (thrown instanceof StoreException) {
+            return thrown.getCause() != null && mayBeOfSession(thrown.getCause());
+        }
+        return thrown instanceof SQLException failure
+                && (isOfDefinition(failure) || state(failure).startsWith(AUTHORIZATION));
     }
 
     private static String state(SQLException failure) {

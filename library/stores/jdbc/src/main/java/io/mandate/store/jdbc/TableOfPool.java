@@ -59,6 +59,10 @@ final class TableOfPool {
         this.table = table;
     }
 
+    DataSource pool() {
+        return pool;
+    }
+
     /**
      * The name by which a connection of the URL reaches the store. The pool is asked only if that connection sees a
      * table of this name, so a store on a server of its own does not depend on the pool.

@@ -62,9 +62,18 @@ final class Workers {
                 .count();
     }
 
+    /** Those that are not overdue. */
+    int active(long nowNanos) {
+        return (int) all.stream().filter(worker -> !worker.isOverdue(nowNanos)).count();
+    }
+
+    /** Whether a worker that is not overdue has been at work for so long. */
+    boolean hasSlowOne(long nanos, long nowNanos) {
+        return all.stream().anyMatch(worker -> !worker.isOverdue(nowNanos) && nowNanos - worker.startNanos >= nanos);
+    }
+
     boolean mayStart(long nowNanos) {
-        if (isFull()
-                || all.stream().filter(worker -> !worker.isOverdue(nowNanos)).count() >= activeMax) {
+        if (isFull() || active(nowNanos) >= activeMax) {
             return false;
         }
         for (Worker first : all) {

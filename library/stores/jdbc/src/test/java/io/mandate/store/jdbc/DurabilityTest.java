@@ -33,6 +33,24 @@ class DurabilityTest {
     }
 
     @Test
+    void aReadChecksTheTableItselfAndNoCheckIsDueAfterIt() throws Exception {
+        AtomicLong nowNanos = new AtomicLong();
+        CheckedTable table = new CheckedTable(OPTIONS.table("checked_by_reads"), null, false, nowNanos::get);
+        try (Connection connection = DriverManager.getConnection(Server.POSTGRESQL.url())) {
+            for (int i = 0; i < 4; i++) {
+                nowNanos.addAndGet(CheckedTable.KNOWN_NANOS_MAX / 3);
+                table.read(connection, List.of("keys/1"), OPTIONS.timeout());
+            }
+            assertThat(table.takeDueCheck()).isFalse();
+
+            Queries.execute(connection, "ALTER TABLE checked_by_reads SET UNLOGGED");
+
+            assertThatThrownBy(() -> table.read(connection, List.of("keys/1"), OPTIONS.timeout()))
+                    .hasMessageContaining("is UNLOGGED");
+        }
+    }
+
+    @Test
     void aTableThatIsCreatedWithMyIsamIsRefusedBeforeItsFirstWrite() throws Exception {
         for (Server server : List.of(Server.MARIADB, Server.MYSQL)) {
             String url = server.url() + "&sessionVariables=default_storage_engine=MyISAM";

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,6 +131,24 @@ class KeptConnectionTest implements CasStore.ConnectionListener {
             records.keepConnection(TTL_MILLIS, this);
 
             assertThat(events.take()).contains("another database or server");
+        }
+    }
+
+    @Test
+    @Tag("servers")
+    void itFollowsTheStoreToAnotherServer() throws Exception {
+        String url = Server.POSTGRESQL.url();
+        Server.execute(url, "CREATE DATABASE moved");
+        AtomicReference<String> present = new AtomicReference<>(url);
+        try (JdbcRecords records =
+                JdbcStore.records(Fake.source(() -> DriverManager.getConnection(present.get())), OPTIONS)) {
+            records.keepConnection(TTL_MILLIS, this);
+            events.take();
+
+            present.set(url.replace("/postgres?", "/moved?"));
+
+            assertThat(events.take()).isEqualTo("lost");
+            assertThat(isClosed(records, events.take())).isFalse();
         }
     }
 

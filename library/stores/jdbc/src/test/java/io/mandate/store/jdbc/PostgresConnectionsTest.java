@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestTimeout;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
@@ -160,33 +163,82 @@ class PostgresConnectionsTest {
 
     @Test
     void aStoreListensBesideThePoolIfItCan() throws Exception {
-        try (HikariDataSource pool = Server.pool(createUser("listening", ""));
+        String url = createUser("listening", "");
+        ListeningSessions.createTable(url);
+        try (HikariDataSource pool = Server.pool(url);
                 LeaseStore store = JdbcStore.listeningIfPossible(pool, OPTIONS)) {
             store.watch("e/", () -> {});
 
-            eventually(
-                    "it listens",
-                    () -> !Server.text(
-                                    administrator,
-                                    "SELECT pid FROM pg_stat_activity"
-                                            + " WHERE usename = 'listening' AND query LIKE 'LISTEN%'")
-                            .isEmpty());
+            ListeningSessions.awaitOneOf(store, url);
+        }
+    }
+
+    /** Without the polls of emulated leases, only a notification tells of a change. */
+    private static JdbcRecords listening(Login login, JdbcRecords.Hears hears) {
+        return new JdbcRecords(new DriverConnections(login), new DriverConnections(login), hears, OPTIONS, null);
+    }
+
+    @Test
+    void oneConnectionServesRequestsAndHearsOthersAlsoAfterItWasLost() throws Exception {
+        String url = createUser("single", "CONNECTION LIMIT 1");
+        Login single = () -> DriverManager.getConnection(url);
+        Login any = () -> DriverManager.getConnection(administrator + "&currentSchema=single");
+        AtomicInteger changed = new AtomicInteger();
+        try (JdbcRecords records = listening(single, JdbcRecords.Hears.BETWEEN_DIRECT_REQUESTS);
+                JdbcRecords other = listening(any, JdbcRecords.Hears.BETWEEN_REQUESTS)) {
+            Answers.write(records, "keys/1", "own");
+            records.watch("keys/1", changed::incrementAndGet);
+            eventually("it listens", () -> changed.getAndSet(0) > 0);
+
+            Answers.write(other, "keys/1", "other");
+            eventually("it hears", () -> changed.getAndSet(0) > 0);
+
+            Server.execute(
+                    administrator, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'single'");
+            eventually("it listens again", () -> changed.getAndSet(0) > 0);
+            Answers.write(other, "keys/1", "again");
+            eventually("it hears again", () -> changed.get() > 0);
         }
     }
 
     @Test
     void unaskedItDoesNotListenThroughPgBouncer() {
-        CompletableFuture<Connection> taken = new CompletableFuture<>();
-        Notifications notifications = Notifications.ifDirect(
-                Connections.of(Fake.source(() -> {
-                    taken.complete(DriverManager.getConnection(Server.PGBOUNCER.url()));
-                    return taken.join();
-                })),
-                new RecordWatches());
+        DriverConnections connections =
+                new DriverConnections(() -> DriverManager.getConnection(Server.PGBOUNCER.url()));
+        Requests requests = new Requests(connections, "the store", 60_000);
+        NotificationsBetweenRequests notifications = new NotificationsBetweenRequests(
+                requests, connections, RequestTimeout.fixed(Duration.ofMinutes(1)), new RecordWatches(), true);
+        try (connections) {
+            eventually("it has decided", () -> notifications.hears() || notifications.isClosed());
 
-        eventually(
-                "it has decided",
-                () -> notifications.hears() || (taken.isDone() && taken.join().isClosed()));
-        assertThat(notifications.hears()).isFalse();
+            assertThat(notifications.hears()).isFalse();
+        } finally {
+            requests.close();
+        }
+    }
+
+    /** The store has used all that the server allows, and stays busy. */
+    @Test
+    void theStoreLeavesAllButOneConnectionToAPoolThatTheServerRefuses() throws Exception {
+        try (HikariDataSource pool = Server.pool(createUser("sharing", "CONNECTION LIMIT 4"));
+                Connections connections = ConnectionsBesidePool.ifPossible(pool)) {
+            pool.setMaximumPoolSize(4);
+            try (Connection first = pool.getConnection()) {
+                List<Connection> own = List.of(connections.take(), connections.take(), connections.take());
+                FutureTask<List<Connection>> application =
+                        new FutureTask<>(() -> List.of(first, pool.getConnection(), pool.getConnection()));
+                Daemons.start(application, "application");
+                eventually("it waits", () -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() > 0);
+
+                for (Connection connection : own) {
+                    connections.giveBack(connection);
+                }
+
+                assertThat(application.get()).hasSize(3);
+                Connection kept = connections.take();
+                assertThat(own).contains(kept);
+                connections.giveBack(kept);
+            }
+        }
     }
 }

@@ -109,11 +109,14 @@ class PostgresTest {
     }
 
     @Test
-    void aStoreThatIsOpenedByAddressHearsChangesToo() {
+    void aStoreThatIsOpenedByAddressHearsChangesToo() throws Exception {
+        String url = Server.POSTGRESQL.url() + "&currentSchema=by_address";
+        Server.execute(url, "CREATE SCHEMA by_address");
+        ListeningSessions.createTable(url);
         AtomicInteger changed = new AtomicInteger();
-        try (LeaseStore store = Stores.open(Server.POSTGRESQL.url());
+        try (LeaseStore store = Stores.open(url);
                 Watch watch = store.watch("heard/", changed::incrementAndGet)) {
-            eventually("it listens", () -> count("pg_stat_activity WHERE query = 'LISTEN mandate'") > 0);
+            ListeningSessions.awaitOneOf(store, url);
             assertThat(watch).isNotNull();
         }
     }

@@ -174,6 +174,48 @@ class RequestsTest {
         assertThat(requests.askForLease(limit, connection -> "renewed").join()).isEqualTo("renewed");
     }
 
+    /** Connections of the store's own, each of which takes a login. */
+    private Requests besideScarcePool() {
+        DriverConnections own =
+                new DriverConnections(() -> Fake.connection((self, method, arguments) -> switch (method.getName()) {
+                    case "getAutoCommit", "isValid" -> true;
+                    case "isReadOnly", "isClosed" -> false;
+                    case "getTransactionIsolation" -> Connection.TRANSACTION_READ_COMMITTED;
+                    default -> null;
+                }));
+        Requests requests = new Requests(
+                Fake.of(
+                        Connections.class,
+                        (self, method, arguments) ->
+                                method.getName().equals("areScarce") ? true : method.invoke(own, arguments)),
+                "the store",
+                FOR_EVER_MILLIS);
+        opened.add(requests);
+        return requests;
+    }
+
+    @Test
+    void whereConnectionsAreScarceKeysTakeTurnsOnOne() {
+        Requests requests = besideScarcePool();
+
+        List<CompletableFuture<Integer>> used = Stream.generate(() -> requests.ask(limit, System::identityHashCode))
+                .limit(100)
+                .toList();
+
+        assertThat(used.stream().map(CompletableFuture::join).distinct()).hasSize(1);
+    }
+
+    @Test
+    void whereConnectionsAreScarceALeaseStillDoesNotWaitForAStuckRequest() {
+        Requests requests = besideScarcePool();
+        CompletableFuture<Boolean> runs = new CompletableFuture<>();
+        CompletableFuture<Boolean> stuck = requests.ask(limit, connection -> runs.complete(true) && testEnds.join());
+        runs.join();
+
+        assertThat(requests.askForLease(limit, connection -> "renewed").join()).isEqualTo("renewed");
+        assertThat(stuck).isNotDone();
+    }
+
     @Test
     void aLeaseGetsTheFirstConnectionAlsoIfOthersHaveAskedBefore() {
         Semaphore pool = new Semaphore(0);

@@ -49,8 +49,8 @@ public record StoreProperties(
      *
      * @param table Name of the table, also with its schema.
      * @param replication Whether a failover of the database may lose commits.
-     * @param notifications Whether to hear of changes at once, on PostgreSQL, for one more connection. A hand-over then
-     *     takes milliseconds. A store at a URL always does.
+     * @param notifications Whether to hear of changes at once, on PostgreSQL. A hand-over then takes milliseconds. A
+     *     store that borrows keeps one connection for it. A store at a URL always hears.
      * @param ownConnections Whether the store logs in as the application's pool does, so that the application cannot
      *     take its connections. Otherwise it borrows from the pool. True unless CRaC is on the class path.
      * @param listenIfPossible Unless 'notifications' is set: whether to have them if the store reaches PostgreSQL on

@@ -1,0 +1,164 @@
+package io.mandate.store.jdbc;
+
+import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.RequestTimeout;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hears PostgreSQL's notifications on the connections of the store's requests, so that they cost no connection and no
+ * thread. Thread-safe.
+ *
+ * <p>Nothing can end the driver's wait for a notification, and a request must not wait for that. So the socket is
+ * polled, which sends nothing to the server. A poll also finds a connection that the server has closed, so requests
+ * need no test before them.
+ *
+ * <p>A poll takes whichever connection is free, and makes it listen if it does not. Each connection has all
+ * notifications since then, so none is missed.
+ */
+final class NotificationsBetweenRequests implements Listening {
+    private static final Logger LOG = LoggerFactory.getLogger(NotificationsBetweenRequests.class);
+
+    /** What a hand-over may take longer than with a connection that only listens. */
+    private static final long PAUSE_MILLIS_MAX = 25;
+    /** The pause before a poll, as a part of the time since a watch began or was told of a change. */
+    private static final int POLLS_SINCE_CHANGE = 8;
+    /** The server may have disappeared without a reset. Requests find that out, unless there are none for so long. */
+    private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
+    /** One failure is the end of a connection, and the next one listens again. */
+    private static final int FAILURES_BEFORE_WARNING = 3;
+
+    private final Requests requests;
+    private final Connections connections;
+    private final RequestTimeout timeout;
+    private final RecordWatches watches;
+    private final boolean onlyIfDirect;
+    private final Set<Connection> listening =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final AtomicBoolean begun = new AtomicBoolean();
+    private volatile long changedNanos;
+    private volatile long askedNanos = System.nanoTime();
+    private volatile boolean hears;
+    private volatile boolean closed;
+
+    /**
+     * Does not listen yet.
+     *
+     * @param onlyIfDirect for a user who has not asked for notifications: a pooler may pass a session that listens on
+     *     to the application, whose driver would collect the notifications for ever
+     */
+    NotificationsBetweenRequests(
+            Requests requests,
+            Connections connections,
+            RequestTimeout timeout,
+            RecordWatches watches,
+            boolean onlyIfDirect) {
+        this.requests = requests;
+        this.connections = connections;
+        this.timeout = timeout;
+        this.watches = watches;
+        this.onlyIfDirect = onlyIfDirect;
+    }
+
+    @Override
+    public boolean hears() {
+        changedNanos = System.nanoTime();
+        if (!begun.getAndSet(true)) {
+            pollAfter(0, 0);
+        }
+        return hears;
+    }
+
+    @Override
+    public void asked(CompletableFuture<?> request) {
+        askedNanos = System.nanoTime();
+    }
+
+    private void pollAfter(long millis, int failures) {
+        if (!closed) {
+            CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> requests.askInBackground(timeout.present(), this::poll)
+                            .whenComplete((heard, failure) -> polled(failure == null && heard, failure, failures)));
+        }
+    }
+
+    private void polled(boolean heard, @Nullable Throwable failure, int failuresBefore) {
+        hears = heard;
+        if (heard) {
+            long quietMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - changedNanos);
+            pollAfter(Math.min(PAUSE_MILLIS_MAX, 1 + quietMillis / POLLS_SINCE_CHANGE), 0);
+            return;
+        }
+        // A watch that begins now is not called back, so the next poll must listen anew and tell all.
+        listening.clear();
+        int failures = failuresBefore + 1;
+        if (failures == FAILURES_BEFORE_WARNING && !closed) {
+            LOG.warn(
+                    "notifications-lost cause=\"{}\" consequence=\"changes are polled\"",
+                    failure == null
+                            ? "the store has no connection of its own"
+                            : LogText.escaped(Causes.unwrap(failure).getMessage()));
+        }
+        pollAfter(RETRIES.bound(failures).toMillis(), failures);
+    }
+
+    /** Returns whether the connection listens. */
+    private boolean poll(Connection connection) throws SQLException {
+        if (!listening.contains(connection)) {
+            if (!connections.isOwn(connection) || !suits(connection)) {
+                return false;
+            }
+            listen(connection);
+            listening.add(connection);
+            hears = true;
+            // What has changed until now was not heard.
+            watches.changed(record -> true);
+        } else if (System.nanoTime() - askedNanos > SILENCE_NANOS_MAX) {
+            listen(connection);
+        }
+        if (watches.changed(PostgresDriver.awaitNotifications(connection, 1)::contains)) {
+            changedNanos = System.nanoTime();
+        }
+        return true;
+    }
+
+    private void listen(Connection connection) throws SQLException {
+        Queries.execute(connection, "LISTEN " + Notifications.CHANNEL);
+        askedNanos = System.nanoTime();
+    }
+
+    /** Gives up for good if it does not. */
+    private boolean suits(Connection connection) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        if (dialect == Dialect.COCKROACHDB && !onlyIfDirect) {
+            Notifications.logThatCockroachHasNone();
+        }
+        if (dialect != Dialect.POSTGRESQL || (onlyIfDirect && !PostgresDriver.isDirect(connection))) {
+            close();
+        }
+        return !isClosed();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}
