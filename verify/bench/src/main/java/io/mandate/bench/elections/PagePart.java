@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.mandate.bench.SideBySide;
+import io.mandate.bench.footprint.Footprint;
 import io.mandate.bench.guards.FirstGuardedWrite;
 import io.mandate.bench.guards.WriteCost;
 import io.mandate.bench.page.Findings;
@@ -100,6 +101,7 @@ final class PagePart {
             case "etcd" -> leaderless(StoreKind.ETCD, Library.JETCD);
             case "first-write" -> FirstGuardedWrite.measure(findings, 8, smoke ? 1 : 10, directory);
             case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 40, directory);
+            case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
             case "run" -> {
                 for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {
                     Supervisor.measure(findings, store, smoke ? 1 : 5, directory);

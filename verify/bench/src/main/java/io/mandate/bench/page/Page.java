@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,6 +36,7 @@ final class Page {
             "etcd",
             "first-write",
             "write-cost",
+            "footprint",
             "run",
             "resets",
             "store",
@@ -104,6 +106,7 @@ final class Page {
         fill("leaderless", this::leaderless, "mandate", "postgresql", "zookeeper", "kubernetes", "etcd");
         fill("first-write", this::firstWrite, "first-write");
         fill("write-cost", this::writeCost, "write-cost");
+        fill("footprint", this::footprint, "footprint");
         fill("run", this::run, "run");
         fill("resets", () -> living("resets", "control", "ms", "resets", "deposed leaders"), "resets");
         fill("endurance", this::endurance, "endurance");
@@ -196,6 +199,28 @@ final class Page {
             }
         }
         return table.markdownOfFigures();
+    }
+
+    private String footprint() {
+        Findings found = part("footprint");
+        Table table =
+                new Table("what is counted", "ShedLock", found.fact("release").orElse("release"), "this build");
+        BiConsumer<String, String> row = (label, quantity) -> table.row(
+                label, Stream.of("shedlock", "released", "present").map(side -> range(found.series(side, quantity))));
+        row.accept("connections beside the pool, each", "connections");
+        row.accept("threads, each", "threads");
+        row.accept("timer threads of the JDK and the driver, each", "timers");
+        row.accept("statements a second, all three", "statements");
+        row.accept("statements of a locked call, 200 in a row", "calls in a row");
+        row.accept("statements of a locked call, one every 2 s", "single calls");
+        return table.markdownOfFigures();
+    }
+
+    private static String range(Series series) {
+        return Stream.of(series.at(0), series.at(100))
+                .map(value -> Double.isNaN(value) ? Series.MISSING : show(Math.round(value * 10) / 10.0, ""))
+                .distinct()
+                .collect(Collectors.joining(" to "));
     }
 
     private String endurance() {
