@@ -128,11 +128,12 @@ final class ExpiryTable {
     List<Entry> due(long nowMillis, int countMax) throws SQLException {
         String name = dialect.resource();
         String sql = "SELECT " + name + ", election, token, version FROM " + table + " WHERE " + name + " > ? AND "
-                + name + " < ? AND " + name + " LIKE '" + DUE + "%' ORDER BY " + name;
+                + name + " < ? AND " + name + " LIKE ? ORDER BY " + name;
         try (PreparedStatement statement = connection.prepareStatement(sql + dialect.limit(countMax))) {
             statement.setMaxRows(countMax);
             statement.setString(1, DUE + digits(0));
             statement.setString(2, DUE + digits(nowMillis));
+            statement.setString(3, DUE + "%");
             try (ResultSet row = statement.executeQuery()) {
                 List<Entry> entries = new ArrayList<>();
                 while (row.next()) {

@@ -5,13 +5,12 @@ import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +30,13 @@ final class FencePurge {
     /** A process that ends within the pause must purge too, so one of so many new fences does not wait for it. */
     private static final int FENCES_PER_EARLY_START = 1_000;
 
-    /** By data source and schema. Guarded by itself. */
-    private static final Map<DataSource, Map<Optional<SqlName>, Pace>> PACES = new WeakHashMap<>();
+    /** Tables whose pace is remembered; if there are more, all begin anew. */
+    private static final int PACES_MAX = 1_024;
+
+    private static final Map<Table, Pace> PACES = new ConcurrentHashMap<>();
+
+    /** Names the data source by its identity hash, so that a closed pool is not kept. */
+    private record Table(int dataSource, @Nullable SqlName schema) {}
 
     /** When the purges of one table start. Thread-safe. */
     private static final class Pace {
@@ -68,11 +72,11 @@ final class FencePurge {
 
     /** Called for each new fence that will expire. Does not wait. */
     static void startIfDue(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
-        Pace pace;
-        synchronized (PACES) {
-            pace = PACES.computeIfAbsent(dataSource, first -> new HashMap<>())
-                    .computeIfAbsent(Optional.ofNullable(options.schema()), first -> new Pace());
+        if (PACES.size() > PACES_MAX) {
+            PACES.clear();
         }
+        Pace pace = PACES.computeIfAbsent(
+                new Table(System.identityHashCode(dataSource), options.schema()), first -> new Pace());
         if (pace.begin()) {
             FencePurge purge = new FencePurge(dataSource, options, schema);
             Thread thread = new Thread(() -> purge.runAndLog(pace), "mandate-guard-purge");

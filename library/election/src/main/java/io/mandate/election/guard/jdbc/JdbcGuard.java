@@ -175,6 +175,11 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         fence.advance(connection, term);
     }
 
+    /** Deletes the expired fences of all resources now. Writes start that by themselves, in the background. */
+    void purge() throws SQLException {
+        new FencePurge(dataSource, options, schema).run();
+    }
+
     private void prepare(Term term, Connection connection) throws SQLException {
         if (connection.getAutoCommit()) {
             throw new IllegalArgumentException(

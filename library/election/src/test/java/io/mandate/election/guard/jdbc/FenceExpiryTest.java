@@ -58,9 +58,8 @@ class FenceExpiryTest {
     }
 
     private void purge() throws SQLException {
-        JdbcGuardOptions options =
-                new JdbcGuardOptions("any", null, null, Duration.ofSeconds(1), null, true, Duration.ofSeconds(1), 1);
-        new FencePurge(dataSource, options, new GuardSchema(null)).run();
+        Duration second = Duration.ofSeconds(1);
+        guard("any").lockTimeout(second).retention(second, 1).build().purge();
     }
 
     /** Without the horizon. */

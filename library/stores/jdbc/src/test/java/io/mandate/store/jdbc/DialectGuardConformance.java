@@ -3,13 +3,19 @@ package io.mandate.store.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.DistributedLock;
+import io.mandate.election.Election;
+import io.mandate.election.LockHandle;
 import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.jdbc.FencedTransaction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcRow;
 import io.mandate.testkit.GuardConformance;
+import io.mandate.testkit.InMemoryStore;
+import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.internal.StoppedTerm;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -120,6 +126,60 @@ abstract class DialectGuardConformance extends GuardConformance<Connection> {
 
         assertThat(entries()).containsExactly("own");
         assertThatThrownBy(() -> open().fence(term(1))).isInstanceOf(StaleTokenException.class);
+    }
+
+    @Test
+    void anIdleResourceOfAKeyedLockLeavesNoRows() throws Exception {
+        JdbcGuard guard = open();
+        int rowsBefore = fences().size();
+        try (InMemoryStore store = SimulatedStore.inMemory();
+                DistributedLock lock = Election.on(store).name("order/7").lock();
+                LockHandle handle = lock.acquire()) {
+            guard.once(handle.term(), "ship", connection -> "first");
+            guard.fence(handle.term());
+
+            purgeEightDaysLater(guard);
+            assertThat(fences()).contains(ledger);
+            purgeEightDaysLater(guard);
+
+            assertThat(fences()).hasSize(rowsBefore);
+            assertThat(guard.once(handle.term(), "ship", connection -> "second"))
+                    .isEqualTo("second");
+        }
+    }
+
+    private List<String> fences() throws SQLException {
+        try (Connection connection = database().getConnection()) {
+            return Queries.rows(connection, "SELECT * FROM mandate_fence").stream()
+                    .map(row -> row.get(0))
+                    .filter(name -> !name.equals(" horizon"))
+                    .toList();
+        }
+    }
+
+    /** Moves the stored times of this resource back. Only time starts a purge, so this calls it by reflection. */
+    private void purgeEightDaysLater(JdbcGuard guard) throws Exception {
+        long millis = Duration.ofDays(8).toMillis();
+        try (Connection connection = database().getConnection()) {
+            String own = " FROM mandate_fence WHERE election = '" + ledger + "'";
+            List<String> entry = Queries.rows(connection, "SELECT *" + own).get(0);
+            long due = Long.parseLong(entry.get(0).substring(5, 19)) - millis;
+            Queries.execute(connection, "DELETE" + own);
+            String resource =
+                    connection.getMetaData().getDatabaseProductName().equals("Oracle") ? "\"RESOURCE\"" : "resource";
+            Queries.execute(
+                    connection,
+                    "INSERT INTO mandate_fence (" + resource + ", election, token, version) VALUES (' due 0" + due
+                            + entry.get(0).substring(19) + "', '" + ledger + "', " + entry.get(2) + ", "
+                            + entry.get(3) + ")");
+            Queries.execute(
+                    connection,
+                    "UPDATE mandate_operation SET recorded_millis = recorded_millis - " + millis + " WHERE " + resource
+                            + " = '" + ledger + "'");
+        }
+        Method purge = JdbcGuard.class.getDeclaredMethod("purge");
+        purge.setAccessible(true);
+        purge.invoke(guard);
     }
 
     @Test
