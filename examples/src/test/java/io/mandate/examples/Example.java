@@ -17,14 +17,18 @@ final class Example {
     private Example() {}
 
     static StoreProcess start(String example, String... classAndArguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                jars(example)));
+        List<String> command = java();
+        command.addAll(List.of("-cp", jars(example)));
         command.addAll(List.of(classAndArguments));
         return StoreProcess.start(directory -> command);
+    }
+
+    /** Returns the beginning of a command, for a JVM that starts quickly. */
+    static List<String> java() {
+        return new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC"));
     }
 
     static String awaitOutput(StoreProcess process, String text) {
