@@ -24,7 +24,8 @@ import javax.sql.DataSource;
  *
  * <ol>
  *   <li>If A is of B's election and store, its deadline had passed at t, or with early take-over a TTL later. The life
- *       is longer than a TTL, so A's own clocks refuse it. Earlier releases make this check too, before they commit.
+ *       is longer than a TTL, so A's own clocks refuse it. Earlier releases make this check before they commit, in the
+ *       transactions of a guard and of the starter.
  *   <li>A's clocks may have stood still with its machine. Its deadline is then still a wall time before about t.
  *   <li>A may be of another store, and valid. If the resource had accepted it before B (E12), then A's first write is a
  *       wall time before t.

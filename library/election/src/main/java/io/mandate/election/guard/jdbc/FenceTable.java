@@ -73,7 +73,7 @@ final class FenceTable {
     private final Duration lockTimeout;
     private final FenceExpiry expiry;
 
-    /** Null until the first write has shown which database it is. */
+    /** Null until a connection has shown which database it is. */
     private volatile @Nullable Eviction eviction;
 
     FenceTable(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
@@ -85,13 +85,14 @@ final class FenceTable {
         this.expiry = new FenceExpiry(dataSource, options, schema);
     }
 
-    /** Whether a successor ends the transactions of its predecessors; false before the first write. */
+    /** Whether a successor ends the transactions of its predecessors; false while the database is unknown. */
     boolean evicts() {
         Eviction known = eviction;
         return known != null && known.endsTransactions();
     }
 
-    private Eviction eviction(Connection connection) throws SQLException {
+    /** Asks the database once which way it offers. */
+    Eviction eviction(Connection connection) throws SQLException {
         Eviction known = eviction;
         if (known == null) {
             known = Eviction.of(connection, schema.table(connection, NAME), options, dataSource);

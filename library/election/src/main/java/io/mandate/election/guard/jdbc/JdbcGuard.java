@@ -75,6 +75,10 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     private final OperationTable operations;
     private final Writers writers = new Writers();
 
+    static {
+        LentObject.defineClasses();
+    }
+
     JdbcGuard(DataSource dataSource, JdbcGuardOptions options) {
         this.dataSource = dataSource;
         this.options = options;
@@ -90,13 +94,17 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
 
     /**
      * Creates the guard's two tables if they are missing. Several processes may do so at once. If both are there, the
-     * user needs no right to create any. The jar has the statements for migrations in {@code META-INF/mandate/sql}.
+     * user needs no right to create any. The jar has the statements for migrations in {@code META-INF/mandate/sql}. It
+     * also finds out how the database ends stale transactions, which the first write would otherwise have to.
      *
      * @throws GuardException if the database refuses
      */
     public void createTables() {
         try {
             new TableCreation(dataSource, schema).run();
+            try (Transaction reading = Transaction.begin(dataSource, null)) {
+                fence.eviction(reading.connection());
+            }
         } catch (SQLException failure) {
             throw new GuardException(
                     "the tables of the guard of " + options.resource() + " could not be created: "

@@ -5,11 +5,15 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLData;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +45,11 @@ final class LentObject implements InvocationHandler {
     private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
         @Override
         protected Class<?>[] computeValue(Class<?> type) {
-            Set<Class<?>> found = new LinkedHashSet<>();
+            // Sorted, so that all drivers and pools share the proxy classes.
+            Set<Class<?>> found = new TreeSet<>(Comparator.comparing(Class::getName));
+            if (type.isInterface()) {
+                found.add(type);
+            }
             for (Class<?> each = type; each != null; each = each.getSuperclass()) {
                 addInterfaces(each, found);
             }
@@ -66,6 +74,14 @@ final class LentObject implements InvocationHandler {
                 LentObject.class.getClassLoader(),
                 INTERFACES.get(target.getClass()),
                 new LentObject(loan, target, origin));
+    }
+
+    /** Generates the proxy classes that most work needs. A new leader's first write would otherwise wait for that. */
+    static void defineClasses() {
+        for (Class<?> type : List.of(Connection.class, PreparedStatement.class, ResultSet.class)) {
+            Object unused = Proxy.newProxyInstance(
+                    LentObject.class.getClassLoader(), INTERFACES.get(type), (proxy, method, arguments) -> null);
+        }
     }
 
     private static void addInterfaces(Class<?> type, Set<Class<?>> found) {
