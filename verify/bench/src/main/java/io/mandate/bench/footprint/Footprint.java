@@ -19,7 +19,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -33,17 +35,13 @@ public final class Footprint {
     private static final int INSTANCES = 3;
     private static final int SAMPLES = 12;
     private static final int CALLS_IN_A_ROW = 200;
-    private static final int SINGLE_CALLS = 10;
+    private static final int SINGLE_CALLS = 8;
     /** What every side has of the benchmark's class path. */
     private static final Pattern SHARED = Pattern.compile("(spring-|HikariCP|postgresql-|slf4j-api|logback-|jspecify"
             + "|commons-logging|micrometer-(observation|commons)|jakarta.annotation).*\\.jar");
 
-    private record Side(String name, String classPath, List<CandidateProcess> instances) {
-        /** The last one to start does not lead the job's election. */
-        CandidateProcess follower() {
-            return instances.get(INSTANCES - 1);
-        }
-    }
+    /** The first of the instances leads the job's election. */
+    private record Side(String name, String classPath, List<CandidateProcess> instances) {}
 
     private final Findings findings;
     private final Path log;
@@ -145,6 +143,12 @@ public final class Footprint {
 
     private void count(Duration observed) throws Exception {
         long[] before = statements();
+        Map<CandidateProcess, Integer> cpuMillis = new HashMap<>();
+        for (Side side : sides) {
+            for (CandidateProcess instance : side.instances) {
+                cpuMillis.put(instance, ask(instance, "cpu"));
+            }
+        }
         long beganNanos = System.nanoTime();
         for (int sample = 0; sample < SAMPLES; sample++) {
             Thread.sleep(observed.toMillis() / SAMPLES);
@@ -154,9 +158,11 @@ public final class Footprint {
                 }
             }
         }
-        double[] idle = added(before, (System.nanoTime() - beganNanos) / 1e9, "statements");
+        double seconds = (System.nanoTime() - beganNanos) / 1e9;
+        double[] idle = rates(before, seconds);
         for (Side side : sides) {
             for (CandidateProcess instance : side.instances) {
+                findings.add(side.name, "cpu", (ask(instance, "cpu") - cpuMillis.getOrDefault(instance, 0)) / seconds);
                 findings.add(side.name, "threads", ask(instance, "threads"));
                 findings.add(side.name, "timers", ask(instance, "timers"));
             }
@@ -164,43 +170,48 @@ public final class Footprint {
         for (int i = 0; i < sides.size(); i++) {
             countCallsInARow(i, idle[i]);
         }
-        countSingleCalls(observed.dividedBy(30), idle);
+        countSingleCalls(0, "calls of the leader", observed.dividedBy(30), idle);
+        countSingleCalls(INSTANCES - 1, "calls of a follower", observed.dividedBy(30), idle);
     }
 
-    private double[] added(long[] before, double seconds, String quantity) throws IOException {
+    private double[] rates(long[] before, double seconds) throws IOException {
         long[] after = statements();
         double[] rates = new double[sides.size()];
         for (int i = 0; i < rates.length; i++) {
             rates[i] = (after[i] - before[i]) / seconds;
-            findings.add(sides.get(i).name, quantity, rates[i]);
+            findings.add(sides.get(i).name, "statements", rates[i]);
         }
         return rates;
     }
 
     private void countCallsInARow(int index, double idle) throws IOException, InterruptedException {
         Side side = sides.get(index);
-        ask(side.follower(), "3");
+        ask(side.instances.get(0), "3");
         long before = statements()[index];
         long beganNanos = System.nanoTime();
-        ask(side.follower(), Integer.toString(CALLS_IN_A_ROW));
+        ask(side.instances.get(0), Integer.toString(CALLS_IN_A_ROW));
         double anyway = idle * (System.nanoTime() - beganNanos) / 1e9;
         findings.add(side.name, "calls in a row", (statements()[index] - before - anyway) / CALLS_IN_A_ROW);
     }
 
-    private void countSingleCalls(Duration pause, double[] idle) throws IOException, InterruptedException {
+    private void countSingleCalls(int caller, String quantity, Duration pause, double[] idle)
+            throws IOException, InterruptedException {
+        for (Side side : sides) {
+            ask(side.instances.get(caller), "3");
+        }
         Thread.sleep(pause.toMillis());
         long[] before = statements();
         long beganNanos = System.nanoTime();
         for (int call = 0; call < SINGLE_CALLS; call++) {
             for (Side side : sides) {
-                ask(side.follower(), "1");
+                ask(side.instances.get(caller), "1");
             }
             Thread.sleep(pause.toMillis());
         }
         double seconds = (System.nanoTime() - beganNanos) / 1e9;
         long[] after = statements();
         for (int i = 0; i < sides.size(); i++) {
-            findings.add(sides.get(i).name, "single calls", (after[i] - before[i] - idle[i] * seconds) / SINGLE_CALLS);
+            findings.add(sides.get(i).name, quantity, (after[i] - before[i] - idle[i] * seconds) / SINGLE_CALLS);
         }
     }
 

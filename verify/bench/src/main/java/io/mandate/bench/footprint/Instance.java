@@ -73,6 +73,12 @@ final class Instance {
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             long answer = switch (line) {
                 case "pool" -> pool.getHikariPoolMXBean().getTotalConnections();
+                case "cpu" ->
+                    ProcessHandle.current()
+                            .info()
+                            .totalCpuDuration()
+                            .orElseThrow()
+                            .toMillis();
                 case "threads" -> threads("(mandate|scheduling)-.*");
                 case "timers" -> threads(".*[dD]elayScheduler|PostgreSQL-JDBC-SharedTimer.*");
                 default -> call(context.getBean(type), Integer.parseInt(line));

@@ -211,8 +211,10 @@ final class Page {
         row.accept("threads, each", "threads");
         row.accept("timer threads of the JDK and the driver, each", "timers");
         row.accept("statements a second, all three", "statements");
-        row.accept("statements of a locked call, 200 in a row", "calls in a row");
-        row.accept("statements of a locked call, one every 2 s", "single calls");
+        row.accept("statements of a locked call: 200 in a row", "calls in a row");
+        row.accept("the same: one every 2 s, on the leader", "calls of the leader");
+        row.accept("the same: one every 2 s, on a follower", "calls of a follower");
+        row.accept("ms of CPU time a second, each", "cpu");
         return table.markdownOfFigures();
     }
 

@@ -30,7 +30,7 @@ public final class RuntimeDriver {
     /** Elections have been left by then: only callbacks of users may still run. */
     private static final Duration THREADS_END_MAX = Duration.ofSeconds(10);
 
-    private static final long IDLE_THREAD_SECONDS = 60;
+    private static final long IDLE_THREAD_SECONDS = 10;
     private static final String KEEP_ALIVE = "mandate-keep-alive";
 
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeDriver.class);

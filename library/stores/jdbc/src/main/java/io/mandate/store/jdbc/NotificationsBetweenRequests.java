@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 final class NotificationsBetweenRequests implements Listening {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationsBetweenRequests.class);
 
-    /** What a hand-over may take longer than with a connection that only listens. */
-    private static final long PAUSE_MILLIS_MAX = 25;
+    /** What a hand-over may take longer than with a connection that only listens. Each poll costs CPU time. */
+    private static final long PAUSE_MILLIS_MAX = 50;
     /** The pause before a poll, as a part of the time since a watch began or was told of a change. */
     private static final int POLLS_SINCE_CHANGE = 8;
     /** The server may have disappeared without a reset. Requests find that out, unless there are none for so long. */
