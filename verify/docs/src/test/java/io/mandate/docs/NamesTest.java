@@ -3,6 +3,7 @@ package io.mandate.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.spring.boot.JobProperties;
+import io.mandate.spring.boot.MethodProperties;
 import io.mandate.spring.boot.autoconfigure.GuardProperties;
 import io.mandate.spring.boot.autoconfigure.MandateProperties;
 import io.mandate.spring.boot.autoconfigure.MoveProperties;
@@ -50,6 +51,7 @@ class NamesTest {
                 StoreProperties.class,
                 GuardProperties.class,
                 JobProperties.class,
+                MethodProperties.class,
                 MoveProperties.class)) {
             addProperties(
                     MergedAnnotations.from(type)
@@ -59,6 +61,8 @@ class NamesTest {
         }
         Set<String> library = Meters.ofTheLibrary();
         DOTTED_NAMES.addAll(library);
+        // The keys of a run's MDC, and a system property.
+        DOTTED_NAMES.addAll(List.of("mandate.job", "mandate.slot", "mandate.token", "mandate.behave-like"));
         Stream.concat(library.stream(), Meters.ofANode().stream()).forEach(name -> METRICS.add(name.replace('.', '_')));
     }
 

@@ -235,8 +235,7 @@ final class FenceTable {
     private boolean take(Connection connection, String table, Term term, @Nullable Row row, long version)
             throws SQLException {
         if (row == null) {
-            insert(connection, table, term, version);
-            return true;
+            return insert(connection, table, term, version);
         }
         // Further writes of a smaller token do not change the verdict, and must not starve its successor.
         Sql update = Sql.of("UPDATE " + table + " SET election = ?, token = ?,", term.election(), term.token())
@@ -266,11 +265,16 @@ final class FenceTable {
                 cause);
     }
 
-    private void insert(Connection connection, String table, Term term, long version) throws SQLException {
-        String sql = "INSERT INTO " + table + " (" + Dialect.of(connection).resource()
-                + ", election, token, version) VALUES (?, ?, ?, ?)";
+    /**
+     * Returns false if another transaction has made the row, as that of another job of the term may. A caller's own
+     * transaction would not be run again, so it goes on where the database allows that.
+     */
+    private boolean insert(Connection connection, String table, Term term, long version) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        String sql = "INSERT INTO " + table + " (" + dialect.resource() + ", election, token, version)"
+                + " VALUES (?, ?, ?, ?)" + (dialect == Dialect.POSTGRESQL ? " ON CONFLICT DO NOTHING" : "");
         try {
-            Sql.of(sql, resource, term.election(), term.token(), version).write(connection, lockTimeout);
+            return Sql.of(sql, resource, term.election(), term.token(), version).write(connection, lockTimeout) > 0;
         } catch (SQLException failure) {
             if (SqlFailures.isIntegrityViolation(failure)) {
                 throw changedMeanwhile(table, failure);

@@ -23,7 +23,8 @@ import org.springframework.util.ClassUtils;
  * transactions that it has worked in.
  */
 final class Calls {
-    static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
+    static final String TRANSACTION_MANAGER = "org.springframework.transaction.TransactionManager";
+    static final boolean TRANSACTIONS = isPresent(TRANSACTION_MANAGER);
 
     private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
     private static final boolean COROUTINES =

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.Term;
+import io.mandate.election.spi.Frameworks;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -128,7 +129,7 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
     /** Whether a method would be deferred, and the application has turned that off. */
     private boolean isCalledAtOnce(Method method) {
-        return Calls.isDeferred(method) && !properties.get().deferReactive();
+        return Calls.isDeferred(method) && (!properties.get().deferReactive() || Frameworks.behavesLike1230f2af());
     }
 
     private Optional<Admission> admit(

@@ -123,7 +123,8 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
     }
 
     private DistributedLock open(Lock lock, String name) {
-        ElectionBuilder builder = elections.get().named(name);
+        // The settings under mandate.elections are those of the lock, whatever its key.
+        ElectionBuilder builder = elections.get().named(lock.name).name(name);
         lock.holdLimit.ifPresent(builder::holdLimit);
         return builder.lock();
     }

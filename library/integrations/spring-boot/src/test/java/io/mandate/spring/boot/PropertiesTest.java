@@ -111,6 +111,16 @@ class PropertiesTest {
     }
 
     @Test
+    void theSettingsOfALockApplyToAllItsKeys() {
+        Duration remaining = instances
+                .start("mandate.elections.order.ttl=10m", WithLockTest.Orders.class)
+                .getBean(WithLockTest.Orders.class)
+                .ship("7", () -> CurrentTerm.get().remaining());
+
+        assertThat(remaining).isGreaterThan(Duration.ofMinutes(1));
+    }
+
+    @Test
     void misspeltVariablesAreLoggedAndThoseOfOtherProgramsAreNot(CapturedOutput log) {
         Map<String, Object> variables =
                 new HashMap<>(Map.of("MANDATE_DRAIN_TIMEOUT", "9s", "MANDATE_MOVE_ALSO_0", "a"));

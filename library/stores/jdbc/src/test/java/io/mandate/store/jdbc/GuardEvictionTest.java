@@ -194,6 +194,22 @@ class GuardEvictionTest {
     }
 
     @Test
+    void twoTransactionsOfOneTermThatBothFindNoFenceBothWrite() throws Exception {
+        Connection first = frozen(old);
+        Connection second = begin();
+        Future<String> waiting = hanging(1, () -> {
+            guard().fence(old, second);
+            return append(second, 2);
+        });
+
+        first.commit();
+        waiting.get();
+        second.commit();
+
+        assertThat(entries()).containsExactly("1", "2");
+    }
+
+    @Test
     void aTransactionWithinAStatementIsEnded() throws SQLException {
         guard().fence(old);
         Connection frozen = frozen(old);
