@@ -34,10 +34,10 @@ final class Ranking {
         return rank.essential().orElse(-1) >= essentialMin;
     }
 
-    boolean isBefore(Rank one, Rank other) {
-        if (hasTheWork(one) != hasTheWork(other)) {
-            return hasTheWork(one);
+    boolean isBefore(Rank first, Rank second) {
+        if (hasTheWork(first) != hasTheWork(second)) {
+            return hasTheWork(first);
         }
-        return (hasTheWork(one) ? BY_PRIORITY : BY_WEIGHT).compare(one, other) > 0;
+        return (hasTheWork(first) ? BY_PRIORITY : BY_WEIGHT).compare(first, second) > 0;
     }
 }

@@ -57,8 +57,8 @@ final class Refusals {
         }
         terms = before == null ? 1 : terms + 1;
         LOG.warn(
-                "write-refused election={} candidate={} resource={} token={} resource-token={} written-by=\"{}\" terms={}"
-                        + " remedy=\"{}\"",
+                "write-refused election={} candidate={} resource={} token={} resource-token={}"
+                        + " written-by=\"{}\" terms={} remedy=\"{}\"",
                 LogText.word(options.name()),
                 LogText.word(options.candidate()),
                 LogText.word(refusal.resource()),
