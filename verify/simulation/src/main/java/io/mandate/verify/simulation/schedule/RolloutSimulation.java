@@ -181,7 +181,7 @@ public final class RolloutSimulation {
             case 2 ->
                 List.of(Setting.DRAIN_TIMEOUT, Setting.TIME_LIMIT, Setting.FAILED_RUNS)
                         .get(random.nextInt(3));
-            default -> Setting.values()[random.nextInt(Setting.values().length)];
+            default -> List.of(Setting.values()).get(random.nextInt(Setting.values().length));
         };
         Settings after = before.changing(setting, random);
         return catchingUp && !after.losesNoSlot() ? changed(before) : after;
