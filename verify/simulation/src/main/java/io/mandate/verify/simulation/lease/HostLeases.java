@@ -53,7 +53,7 @@ final class HostLeases implements SimulatedLeases {
     @Override
     public LeaseStore client(LeaseStore connection, VirtualScheduler process, double driftBound, long seed) {
         VirtualScheduler observer = hasty ? new VirtualScheduler(time, process + " in haste", 2) : process;
-        return observer.emulatedLeases(new RecordsInKeys(connection, forgetful), driftBound, seed);
+        return observer.emulatedLeases(new RecordsInKeys(connection, forgetful, seed % 2 == 0), driftBound, seed);
     }
 
     /** For the operator, only the records decide: he looks again when one has changed. */

@@ -9,6 +9,7 @@ import io.mandate.election.store.records.CasStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Uses a simulated store as one without leases: each record is a key. So records suffer the same faults. */
@@ -20,11 +21,18 @@ public final class RecordsInKeys implements CasStore {
 
     private final LeaseStore keys;
     private final boolean forgetful;
+    private final boolean checksWitness;
 
     /** @param forgetful whether a record without keys is lost, and with it the number of the last key: a fault */
     public RecordsInKeys(LeaseStore keys, boolean forgetful) {
+        this(keys, forgetful, false);
+    }
+
+    /** @param checksWitness whether a write can take the place of the read before it, as on PostgreSQL */
+    RecordsInKeys(LeaseStore keys, boolean forgetful, boolean checksWitness) {
         this.keys = keys;
         this.forgetful = forgetful;
+        this.checksWitness = checksWitness;
     }
 
     @Override
@@ -62,6 +70,21 @@ public final class RecordsInKeys implements CasStore {
                 .thenApply(swap -> swap instanceof CasResult.Written written
                         ? Optional.of("" + written.entry().version())
                         : Optional.empty());
+    }
+
+    @Override
+    public boolean checksWitness() {
+        return checksWitness;
+    }
+
+    /** The witness is read some time before the write, which is the least that the contract promises. */
+    @Override
+    public CompletionStage<Optional<String>> compareAndSet(
+            String name, String expectedVersion, String content, String summary, Witness witness) {
+        return read(witness.name())
+                .thenCompose(found -> found.version().equals(witness.version())
+                        ? compareAndSet(name, expectedVersion, content, summary)
+                        : CompletableFuture.completedFuture(Optional.empty()));
     }
 
     @Override
