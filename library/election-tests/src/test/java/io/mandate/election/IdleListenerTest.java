@@ -26,13 +26,13 @@ class IdleListenerTest {
             fleet.join("idle", builder -> builder.listener(listener));
             fleet.join("observer");
             fleet.join("closed", builder -> builder.listener(listener)).closeAsync();
-            Election asInTheGuide = fleet.join("campaigns", builder -> builder.listener(listener));
+            Election later = fleet.join("campaigns", builder -> builder.listener(listener));
             fleet.join("delayed", builder -> builder.listener(listener))
                     .schedule(HOURLY)
                     .initialDelay(Duration.ofDays(1))
                     .start((term, slot) -> {});
             fleet.runUntil(1);
-            asInTheGuide.runInEveryTerm(term -> {});
+            later.runInEveryTerm(term -> {});
             fleet.runUntil(600);
 
             assertThat(leaders).containsExactly("campaigns");

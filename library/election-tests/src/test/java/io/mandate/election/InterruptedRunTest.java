@@ -4,7 +4,6 @@ import static io.mandate.election.VirtualFleet.HOURLY;
 import static io.mandate.election.VirtualFleet.START;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.guard.Fence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +52,8 @@ class InterruptedRunTest {
                     break;
                 }
             }
-            Fence.NONE.admit("invoices", run.term());
+            // As a guard does before the commit of a write that began before the interruption.
+            run.term().requireValid(Duration.ZERO);
             committed.add(instance + " " + run.operationId());
         });
         return election;

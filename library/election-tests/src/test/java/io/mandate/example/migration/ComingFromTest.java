@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -69,12 +70,19 @@ class ComingFromTest {
     void aControllersCallbacksAreCalled(MandateStore store) throws Exception {
         BlockingQueue<String> calls = new LinkedBlockingQueue<>();
         LeaseStore connection = store.connect();
-        try (Election candidate = FromKubernetesClient.candidate(
-                connection, "pod-1", () -> calls.add("start"), () -> calls.add("stop"))) {
-            candidate.lead().get().close();
-        }
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        Runnable leadsUntilStopped = () -> {
+            calls.add("start");
+            stopped.join();
+            calls.add("end");
+        };
+        Election candidate =
+                FromKubernetesClient.candidate(connection, "pod-1", leadsUntilStopped, () -> stopped.complete(null));
         assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo("start");
-        assertThat(calls.poll(30, TimeUnit.SECONDS)).isEqualTo("stop");
+
+        candidate.close();
+
+        assertThat(calls).containsExactly("end");
     }
 
     @Test

@@ -122,6 +122,7 @@ public final class HeldTerm implements TermState {
                             + margin + " asked for",
                     null);
         }
+        InterruptibleRun.workGoesOn();
     }
 
     /** An ended term stays ended, also if a clock is set back. */
@@ -163,7 +164,6 @@ public final class HeldTerm implements TermState {
     @Override
     public void admitted(String resource) {
         refusals.admitted(resource);
-        InterruptibleRun.guardedWriteBegins();
     }
 
     @Override

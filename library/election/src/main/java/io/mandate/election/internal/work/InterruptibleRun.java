@@ -25,9 +25,9 @@ public final class InterruptibleRun implements Runnable {
     private final Work work;
     private final Consumer<@Nullable Throwable> returned;
     private @Nullable Thread thread;
-    private boolean interrupted;
+    private volatile boolean interrupted;
     private boolean noticed;
-    private boolean wroteAfterwards;
+    private boolean wentOn;
 
     /** @param returned gets what the work threw, on the thread that ran it */
     public InterruptibleRun(WorkThreads threads, Work work, Consumer<@Nullable Throwable> returned) {
@@ -74,22 +74,22 @@ public final class InterruptibleRun implements Runnable {
         }
     }
 
-    /** Notes that this thread begins a guarded write. */
-    public static void guardedWriteBegins() {
+    /** Notes that this thread has checked a term, as a guard does before a write and before its commit. */
+    public static void workGoesOn() {
         InterruptibleRun run = CURRENT.get();
-        if (run != null) {
+        if (run != null && run.interrupted) {
             synchronized (run) {
-                run.wroteAfterwards |= run.interrupted;
+                run.wentOn |= run.noticed || !Thread.currentThread().isInterrupted();
             }
         }
     }
 
     /**
      * Whether the work has heeded an interruption: it has taken that off its thread, or was waiting when it came, and
-     * has begun no guarded write since. Waiting covers work that catches the exception and interrupts itself again.
+     * has not gone on since. Waiting covers work that catches the exception and interrupts itself again.
      */
     public synchronized boolean hasHeededInterruption() {
-        return noticed && !wroteAfterwards;
+        return noticed && !wentOn;
     }
 
     /** The top of the stack of the work, for a log line; empty unless it runs. */

@@ -166,7 +166,8 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
                 throw new LockNotAcquiredException(
                         ClassUtils.getQualifiedMethodName(lock.method) + " did not get the lock " + name + " within "
                                 + lock.timeout
-                                + ": another call holds it, or the store does not answer; try again later",
+                                + ": another call holds it, or the store does not answer; try again later. Calls that"
+                                + " wait within transactions can also take all connections from the lock's holder",
                         Causes.unwrap(failure));
             }
             return Optional.of(admission);
