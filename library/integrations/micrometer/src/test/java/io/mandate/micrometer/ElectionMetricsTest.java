@@ -129,7 +129,7 @@ class ElectionMetricsTest {
                 .schedule(Schedule.fixedRate(Duration.ofSeconds(1)))
                 .name("bill")
                 .start((term, slot) -> {
-                    mayFail.join();
+                    mayFail.get();
                     throw new IOException("no route");
                 });
         await(1, "job.runs", "election", "shop", "name", "bill", "result", "cut_off");

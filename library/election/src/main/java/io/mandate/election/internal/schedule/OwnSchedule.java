@@ -45,13 +45,17 @@ final class OwnSchedule {
                 ? since.minus(fixed.delay())
                 : since;
         Progress progress = Progress.since(claim.isPresent() ? Instant.EPOCH.minusNanos(1) : first);
-        if (!delayed
-                && claim.map(SlotRecord::slot)
-                        .filter(slot -> !schedule.next(slot.minusNanos(1), slot).equals(slot))
-                        .isPresent()) {
+        if (claim.map(SlotRecord::slot).filter(this::isOfOtherTimes).isPresent()) {
             progress = progress.withStretches(List.of(new Stretch(ScheduleText.NONE, since)));
         }
         return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE);
+    }
+
+    /** Whether a slot is a whole second, as those of cron are, and none of this schedule. */
+    private boolean isOfOtherTimes(Instant slot) {
+        return !delayed
+                && slot.getNano() == 0
+                && !schedule.next(slot.minusNanos(1), slot).equals(slot);
     }
 
     /** The next slot of the record tells two schedules with the same text apart. */
