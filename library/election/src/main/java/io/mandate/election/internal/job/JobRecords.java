@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobRecords {
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private static final int FAILURES_FOR_LONGEST_PAUSE = 6;
 
     private final LeaseStore store;
     private final OriginReader origins;
@@ -161,8 +162,9 @@ final class JobRecords {
                 first -> token.accept(first.orElse(0L)));
     }
 
-    /** Treats what was read as a failure of the store, and tries again later. */
+    /** Treats what was read as a failure of the store, and tries again after the longest pause. */
     void refuse(String why, Runnable again) {
+        failures = FAILURES_FOR_LONGEST_PAUSE;
         failed(new StoreException(keys.record() + ": " + why), again);
     }
 

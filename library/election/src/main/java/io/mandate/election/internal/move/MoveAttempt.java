@@ -7,6 +7,7 @@ import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.plan.PlanKeys;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.JobRecordText;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.Entry;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -124,8 +126,11 @@ final class MoveAttempt {
                 .filter(job -> !lastSuccess(to, job.getKey()).isAfter(lastSuccess(from, job.getKey())))
                 .toList();
         return HeldElection.forEach(jobs, job -> copyJob(from.held(), job.getKey()))
-                .thenCompose(copied ->
-                        copyKey(from.held(), PlanKeys.settings(from.held().name()), PlanKeys.settings(target.name())));
+                .thenCompose(copied -> copyKey(
+                        from.held(),
+                        PlanKeys.settings(from.held().name()),
+                        PlanKeys.settings(target.name()),
+                        UnaryOperator.identity()));
     }
 
     private static Instant lastSuccess(Side side, String job) {
@@ -137,16 +142,21 @@ final class MoveAttempt {
     private CompletionStage<Void> copyJob(HeldElection from, String job) {
         JobKeys there = new JobKeys(from.name(), job);
         JobKeys here = new JobKeys(target.name(), job);
-        return copyKey(from, there.slot(), here.slot())
+        // The target never gets the mark of a departed job: the last write of an earlier try may open it at any time.
+        return copyKey(from, there.slot(), here.slot(), UnaryOperator.identity())
                 .thenCompose(copied -> target.put(here.listing(), ""))
-                .thenCompose(listed -> copyKey(from, there.record(), here.record()));
+                .thenCompose(listed -> copyKey(
+                        from,
+                        there.record(),
+                        here.record(),
+                        text -> JobRecordText.write(JobRecordText.read(text).arrived())));
     }
 
-    private CompletionStage<Void> copyKey(HeldElection from, String there, String here) {
+    private CompletionStage<Void> copyKey(HeldElection from, String there, String here, UnaryOperator<String> change) {
         return from.store()
                 .read(there)
                 .thenCompose(found -> found.map(Entry::value)
-                        .map(value -> target.put(here, value))
+                        .map(value -> target.put(here, change.apply(value)))
                         .orElseGet(CompletableFuture::allOf));
     }
 

@@ -10,6 +10,7 @@ import io.mandate.election.internal.schedule.JobRecord.Progress;
 import io.mandate.election.internal.schedule.JobRecord.Stretch;
 import io.mandate.election.internal.schedule.JobRecord.Totals;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,7 @@ final class OwnSchedule {
     /** Whether a slot is a whole second, as those of cron are, and none of this schedule. */
     private boolean isOfOtherTimes(Instant slot) {
         return !delayed
-                && slot.getNano() == 0
+                && slot.truncatedTo(ChronoUnit.SECONDS).equals(slot)
                 && !schedule.next(slot.minusNanos(1), slot).equals(slot);
     }
 

@@ -24,6 +24,14 @@ class ChangeSimulationTest {
         invariantsHold(1_000_000, 50_000);
     }
 
+    /**
+     * In this seed the last write of a move takes effect while the next try copies the jobs, and that try is killed.
+     */
+    @Test
+    void aLateWriteOfAMoveLeavesNoJobLocked() {
+        assertThat(new ChangeSimulation(3_840).run().violation()).isNull();
+    }
+
     @Test
     void oneSeedGivesOneResultWithAndWithoutATrace() {
         for (long seed = 1; seed <= 5; seed++) {
