@@ -87,9 +87,12 @@ class RaftReplicaTest {
             for (RaftReplica writer : List.of(cluster.leader(), cluster.follower())) {
                 long before = cluster.leader().status().appliedIndex();
                 List<CompletableFuture<Outcome>> burst = new ArrayList<>();
+                // On a busy machine the loop could otherwise keep up with this thread.
+                CompletableFuture<Void> goesOn = cluster.pause(TestCluster.id(writer));
                 for (int i = 0; i < 2_000; i++) {
                     burst.add(writer.propose(Request.of(TxnOperation.Put.of(Bytes.utf8("k" + i), Bytes.utf8("v")))));
                 }
+                goesOn.complete(null);
                 burst.forEach(TestCluster::get);
                 assertThat(cluster.leader().status().appliedIndex() - before).isLessThan(500);
             }
