@@ -120,7 +120,8 @@ class ChangedScheduleTest {
         Election old = deploy("old", Schedule.fixedDelay(Duration.ofMinutes(20)), MissedRuns.SKIP);
         until(30);
         stop(old);
-        deploy("new", Schedule.fixedDelay(Duration.ofMinutes(40)), MissedRuns.SKIP);
+        until(50);
+        deploy("new", Schedule.fixedDelay(Duration.ofMinutes(40)), MissedRuns.CATCH_UP);
         until(90);
 
         assertThat(slots()).containsExactly(20L, 60L);

@@ -96,7 +96,8 @@ class WrittenTodayTest {
                             "move\tbilling\t#\trename",
                             "move\tinvoices/eu\t#\trename",
                             "arrival\t#\t#\t#\ttogether",
-                            "former\tbilling");
+                            "former\tbilling",
+                            "former\tinvoices/eu");
         }
     }
 

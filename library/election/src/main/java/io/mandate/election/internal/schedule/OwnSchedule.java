@@ -76,14 +76,23 @@ final class OwnSchedule {
                 .stretches()
                 .forEach(each -> stretches.add(new Stretch(each.schedule(), earlier(each.until(), believed))));
         if (!isInForce(job)) {
-            String former = job.holder().schedule();
-            String known = ScheduleText.slotsOf(former).isPresent()
-                    ? former
-                    : job.progress().next().map(ScheduleText::only).orElse(ScheduleText.NONE);
-            stretches.add(
-                    new Stretch(known, stretches.stream().map(Stretch::until).reduce(now, Times::later)));
+            Instant until = stretches.stream().map(Stretch::until).reduce(now, Times::later);
+            stretches.add(new Stretch(owedBy(job), until));
         }
         return withNext(job.scheduledBy(text).with(job.progress().withStretches(stretches)));
+    }
+
+    /** Returns the slots that the former schedule may owe. A fixed delay that replaces another one takes its run. */
+    private String owedBy(JobRecord job) {
+        String former = job.holder().schedule();
+        if (ScheduleText.slotsOf(former).isPresent()) {
+            return former;
+        }
+        return job.progress()
+                .next()
+                .filter(slot -> !(delayed && ScheduleText.isDelay(former)))
+                .map(ScheduleText::only)
+                .orElse(ScheduleText.NONE);
     }
 
     /** The job with its next slot, as it is to be stored; unchanged if another schedule is in force. */

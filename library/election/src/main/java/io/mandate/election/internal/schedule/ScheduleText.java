@@ -33,6 +33,10 @@ final class ScheduleText {
                 : JobRecordText.field(schedule.toString());
     }
 
+    static boolean isDelay(String text) {
+        return text.endsWith(DELAY);
+    }
+
     /** Returns the text of a schedule with one slot. */
     static String only(Instant slot) {
         return SINGLE + slot;
