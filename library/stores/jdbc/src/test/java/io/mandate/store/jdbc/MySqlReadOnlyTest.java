@@ -23,7 +23,8 @@ class MySqlReadOnlyTest {
     }
 
     private static void assertRefused(Server server) throws Exception {
-        JdbcOptions options = JdbcOptions.DEFAULT.timeout(Duration.ofSeconds(30));
+        // A table of its own, because other tests on this server take the record for one with keys.
+        JdbcOptions options = JdbcOptions.DEFAULT.table("read_only_test").timeout(Duration.ofSeconds(30));
         try (JdbcRecords records = JdbcStore.records(server.pool(), options)) {
             String absent = records.read("keys/1").get().version();
             String version =
