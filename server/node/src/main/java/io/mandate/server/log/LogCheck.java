@@ -3,7 +3,6 @@ package io.mandate.server.log;
 import io.mandate.server.files.DiskFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -77,7 +76,8 @@ public final class LogCheck {
             if (header == null) {
                 throw new DamagedLogException(disk, Segment.name(sequence), offset, "a record");
             }
-            offset += header.bytes() + witnessBytesAfter(header, reader);
+            SegmentLayout layout = offset == 0 ? reader.layout() : null;
+            offset = layout == null ? offset + header.bytes() : layout.recordsOffset();
             ended = extent.sealed() ? header.type() == RecordType.SEAL : offset >= extent.end();
         }
         int bytes = offset - start;
@@ -86,11 +86,5 @@ public final class LogCheck {
             offset = 0;
         }
         return bytes;
-    }
-
-    private static int witnessBytesAfter(LogRecord.Header header, SegmentReader reader) {
-        return header.type() == RecordType.SEGMENT && header.group() == Segment.VERSION
-                ? Witness.SLOTS * ByteBuffer.wrap(reader.payload(0, header)).getInt(Integer.BYTES)
-                : 0;
     }
 }

@@ -1,7 +1,6 @@
 package io.mandate.server.log;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +32,7 @@ final class LogWriter {
     private final Segments segments;
     private final SegmentWriter active;
     private final LogRecord format;
+    private final SegmentLayout layout;
 
     /** The records that were written and not forced; they are not in the indexes yet. */
     private final List<UnforcedRecord> unforced = new ArrayList<>();
@@ -53,8 +53,9 @@ final class LogWriter {
         this.groups = groups;
         this.segments = segments;
         this.format = new LogRecord(disk.checksum());
+        this.layout = SegmentLayout.of(options.groups(), options.segmentBytes());
         if (segments.count() == 0) {
-            Segment first = new Segment(1, disk.create(Segment.name(1)));
+            Segment first = create(1);
             segments.add(first);
             this.active = new SegmentWriter(options, disk.checksum(), first, 0);
             writeHead(first);
@@ -64,16 +65,24 @@ final class LogWriter {
         }
     }
 
+    private Segment create(long sequence) throws IOException {
+        Segment segment = new Segment(sequence, disk.create(Segment.name(sequence)));
+        segment.layout(layout);
+        return segment;
+    }
+
     /**
      * Takes over from recovery, which has made all readable records durable.
      *
      * @param notes those that the witness of an incomplete last batch has
      */
     void resume(Map<Integer, LogBatch.Payload> notes) throws IOException {
-        if (!notes.isEmpty()) {
+        if (notes.isEmpty()) {
+            force(); // with the next one, so that no slot keeps a copy of what recovery has cut off
+        } else {
             writeNotes(notes);
         }
-        if (active.segment().slotBytes < Witness.slotBytes(groups.length)) {
+        if (!active.segment().layout().equals(layout)) {
             roll();
         }
         // The caller may now acknowledge records that no witness has covered yet.
@@ -173,7 +182,7 @@ final class LogWriter {
         force();
         Segment full = active.segment();
         int end = active.position();
-        Segment next = new Segment(full.sequence + 1, disk.create(Segment.name(full.sequence + 1)));
+        Segment next = create(full.sequence + 1);
         lock.lock();
         try {
             segments.add(next);
@@ -198,19 +207,12 @@ final class LogWriter {
                 .boxed()
                 .toList();
         active.switchTo(segment, 0);
-        active.put(
-                RecordType.SEGMENT,
-                Segment.VERSION,
-                segment.sequence,
-                ByteBuffer.allocate(2 * Integer.BYTES)
-                        .putInt(used.size())
-                        .putInt(Witness.slotBytes(groups.length))
-                        .array());
+        active.put(RecordType.SEGMENT, layout.version(), segment.sequence, layout.payload(used.size()));
         active.putSlots();
         for (int number : used) {
             active.put(RecordType.GROUP, number, groups[number].first(), groups[number].headPayload());
         }
-        sync();
+        force();
         disk.force();
     }
 

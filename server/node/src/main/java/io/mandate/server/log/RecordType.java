@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 enum RecordType {
     /**
      * The first record of a segment. Index: the segment's sequence number; group: the version of the format; payload:
-     * the number of GROUP records and, from format 3 on, the size of the two WITNESS slots that come before them.
+     * the number of GROUP records, and the sizes of the {@link SegmentLayout}.
      */
     SEGMENT(1),
     /**

@@ -3,6 +3,7 @@ package io.mandate.server.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,8 @@ import org.slf4j.LoggerFactory;
  * Replays the segments, in order, into the index of each group.
  *
  * <p>A power loss can leave the last batch unfinished, and a segment whose creation was in progress: both are removed.
- * The following are damage, and refused: a record that cannot be read although a later one, or a {@link Witness}, was
+ * A sector that it has destroyed is restored from the witnesses. No file changes before all have been accepted. The
+ * following are damage, and refused: a record that cannot be read although a later one, or a {@link Witness}, was
  * written after it had been forced, a missing segment, a record that does not follow from those before it. Damage to
  * the very last batch before a crash is indistinguishable from an unfinished write (Alagappan et al., "Protocol-Aware
  * Recovery for Consensus-Based Storage", FAST 2018): it is cut off too, and its groups get the notes of its witness.
@@ -32,6 +34,9 @@ final class Recovery {
 
     /** The latest witness of the segment that was replayed last; null if its format has none. */
     private @Nullable Witness witness;
+
+    /** The readers that take a sector from a witness. */
+    private final Map<Segment, SegmentReader> mended = new LinkedHashMap<>();
 
     private Map<Integer, LogBatch.Payload> notes = Map.of();
 
@@ -68,11 +73,7 @@ final class Recovery {
     }
 
     private void recover() throws IOException {
-        List<Long> sequences = disk.names().stream()
-                .map(Segment::sequence)
-                .filter(sequence -> sequence != 0)
-                .sorted()
-                .toList();
+        List<Long> sequences = Segment.sequences(disk.names());
         for (int i = 0; i < sequences.size(); i++) {
             long sequence = sequences.get(i);
             if (sequence != sequences.get(0) + i) {
@@ -91,14 +92,17 @@ final class Recovery {
                 throw missing(sequence + 1);
             }
             if (!sealed) {
-                if (!last) {
-                    discardUnused(segment, sequences.subList(i + 1, sequences.size()));
+                Segment unused = last ? null : requireUnused(segment, sequences.subList(i + 1, sequences.size()));
+                requireNoLoss(segment, reader);
+                requireAllEntries();
+                if (unused != null) {
+                    discard(unused);
                 }
+                restoreSectors();
                 truncateTail(segment, reader);
                 break;
             }
         }
-        requireAllEntries();
     }
 
     private DamagedLogException missing(long sequence) {
@@ -119,7 +123,7 @@ final class Recovery {
     }
 
     /** A segment is created before the one before it is sealed, and used after that. */
-    private void discardUnused(Segment unsealed, List<Long> later) throws IOException {
+    private Segment requireUnused(Segment unsealed, List<Long> later) throws IOException {
         Segment unused = open(later.get(0));
         SegmentReader reader = new SegmentReader(unused.file, unused.sequence, format);
         if (later.size() > 1 || (reader.at(0) != null && reader.wasForced(0))) {
@@ -128,7 +132,7 @@ final class Recovery {
         if (reader.wasForced(0)) {
             throw damaged(unused, 0, "the record that begins a segment");
         }
-        discard(unused);
+        return unused;
     }
 
     /**
@@ -136,25 +140,17 @@ final class Recovery {
      */
     private boolean replay(Segment segment, SegmentReader reader) throws IOException {
         LogRecord.Header head = reader.at(0);
-        if (head == null
-                || head.type() != RecordType.SEGMENT
-                || head.index() != segment.sequence
-                || (head.group() != Segment.VERSION && head.group() != Segment.VERSION_WITHOUT_WITNESS)) {
+        SegmentLayout layout = reader.layout();
+        if (head == null || layout == null) {
             throw damaged(
-                    segment, 0, "the record that begins segment " + segment.sequence + " in format " + Segment.VERSION);
+                    segment,
+                    0,
+                    "the record that begins segment " + segment.sequence + " in format " + SegmentLayout.VERSION);
         }
-        ByteBuffer sizes = ByteBuffer.wrap(reader.payload(0, head));
-        boolean hasSlots = head.group() == Segment.VERSION;
-        require(sizes.remaining() == (hasSlots ? 2 : 1) * Integer.BYTES, segment, 0, "the sizes of a segment's head");
-        int groupCount = sizes.getInt();
-        segment.slotBytes = hasSlots ? sizes.getInt() : 0;
-        require(
-                segment.slotBytes >= 0 && segment.slotBytes <= Witness.slotBytes(SegmentLogOptions.GROUPS_MAX),
-                segment,
-                0,
-                "the size of a witness");
-        witness = segment.slotBytes == 0 ? null : latestWitness(segment, reader);
-        int offset = head.bytes() + Witness.SLOTS * segment.slotBytes;
+        segment.layout(layout);
+        int groupCount = ByteBuffer.wrap(reader.payload(0, head)).getInt();
+        witness = layout.slotBytes() == 0 ? null : latestWitness(segment, reader);
+        int offset = layout.recordsOffset();
         for (; groupCount > 0; groupCount--) {
             LogRecord.Header state = reader.at(offset);
             if (state == null || state.type() != RecordType.GROUP) {
@@ -175,19 +171,27 @@ final class Recovery {
 
     /** A slot that is unreadable is the next one to be written. */
     private Witness latestWitness(Segment segment, SegmentReader reader) throws IOException {
-        Witness latest = null;
+        SegmentLayout layout = segment.layout();
+        List<Witness> readable = new ArrayList<>();
         for (int slot = 0; slot < Witness.SLOTS; slot++) {
-            int offset = Witness.offset(slot, segment.slotBytes);
+            int offset = layout.slotOffset(slot);
             LogRecord.Header header = reader.at(offset);
             if (header == null || header.type() != RecordType.WITNESS) {
                 LOG.warn("log-witness-unreadable file={}/{} offset={}", disk, segment.name(), offset);
-            } else if (latest == null || header.index() > latest.serial()) {
-                latest = Witness.read(header, ByteBuffer.wrap(reader.payload(offset, header)), groups.length);
-                require(latest != null, segment, offset, "a witness of groups 0 to " + (groups.length - 1));
+                continue;
             }
+            Witness read = Witness.read(layout, header, ByteBuffer.wrap(reader.payload(offset, header)), groups.length);
+            if (read == null) {
+                throw damaged(segment, offset, "a witness of groups 0 to " + (groups.length - 1));
+            }
+            readable.add(read);
         }
-        if (latest == null) {
-            throw damaged(segment, Witness.offset(0, segment.slotBytes), "a witness in one of its two slots");
+        if (readable.isEmpty()) {
+            throw damaged(segment, layout.slotOffset(0), "a witness in one of its two slots");
+        }
+        Witness latest = Witness.mend(reader, readable);
+        if (reader.isMended()) {
+            mended.put(segment, reader);
         }
         segment.nextSerial = latest.serial() + 1;
         return latest;
@@ -268,16 +272,32 @@ final class Recovery {
         }
     }
 
-    /** Truncates an unfinished last write, and makes the rest durable: if only the process died, it may not be yet. */
-    private void truncateTail(Segment segment, SegmentReader reader) throws IOException {
+    private void requireNoLoss(Segment segment, SegmentReader reader) throws IOException {
         int end = (int) segment.bytes;
         if (reader.wasForced(end)) {
             throw damaged(segment, end, "a record: a later write follows");
         }
-        Witness latest = witness;
-        if (latest != null && latest.provesLoss(end)) {
-            throw damaged(segment, end, "records up to byte " + latest.start() + ", which were on the disk");
+        if (witness != null && witness.provesLoss(end)) {
+            throw damaged(segment, end, "records up to byte " + witness.start() + ", which were on the disk");
         }
+    }
+
+    private void restoreSectors() throws IOException {
+        for (Map.Entry<Segment, SegmentReader> damaged : mended.entrySet()) {
+            Segment segment = damaged.getKey();
+            damaged.getValue().writeMended();
+            segment.file.force();
+            LOG.warn("log-sector-restored file={}/{}", disk, segment.name());
+        }
+    }
+
+    /**
+     * Truncates an unfinished last write, and makes the rest durable: if only the process died, it may not be yet. The
+     * file then ends with a whole sector, which the next witness can copy before anything else is written into it.
+     */
+    private void truncateTail(Segment segment, SegmentReader reader) throws IOException {
+        int end = (int) segment.bytes;
+        Witness latest = witness;
         boolean inDoubt = latest != null && latest.raisesDoubt(end);
         if (latest != null && inDoubt) {
             notes = latest.notes();
@@ -294,9 +314,27 @@ final class Recovery {
         if (count > 1) {
             segments.all().get(count - 2).file.force(); // the seal may not be on the disk yet
         }
-        segment.file.truncate(end);
+        clearLastSector(segment, end);
+        segment.file.truncate(segment.layout().sectorEnd(end));
         segment.file.force();
         disk.force();
+    }
+
+    /**
+     * Reads the sector within which the records end, and fills its rest with zeros. One that has them is not written
+     * again, because an earlier recovery may have gone on to overwrite the witness with its copy.
+     */
+    private static void clearLastSector(Segment segment, int end) throws IOException {
+        int start = segment.layout().sectorStart(end);
+        byte[] zeros = new byte[segment.layout().sectorEnd(end) - end];
+        if (zeros.length > 0) {
+            ByteBuffer sector =
+                    ByteBuffer.wrap(segment.tail, 0, segment.layout().sectorBytes());
+            segment.file.read(sector, start);
+            if (sector.hasRemaining() || !sector.position(end - start).equals(ByteBuffer.wrap(zeros))) {
+                segment.file.write(ByteBuffer.wrap(zeros), end);
+            }
+        }
     }
 
     private void requireAllEntries() {

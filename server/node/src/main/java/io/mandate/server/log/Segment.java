@@ -1,13 +1,11 @@
 package io.mandate.server.log;
 
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /** A file of the log. The fields are guarded by the log's lock. */
 final class Segment {
-    /** The version of the format that is written. */
-    static final int VERSION = 3;
-
-    /** The version without a {@link Witness}. Such a segment is read, and sealed when the log is opened. */
-    static final int VERSION_WITHOUT_WITNESS = 2;
-
     private static final int SEAL_BYTES = LogRecord.bytes(0);
     private static final String SUFFIX = ".log";
 
@@ -23,21 +21,31 @@ final class Segment {
     /** Whether the segment may be damaged, so that nothing more is written to it or copied from it. Needs no lock. */
     volatile boolean abandoned;
 
-    /** The size of each slot for a {@link Witness}; 0 if there are none. Only the writer uses it. */
-    int slotBytes;
+    /** The records' bytes in the sector within which they end, for the {@link Witness}. Only the writer uses it. */
+    final byte[] tail = new byte[SegmentLayout.SECTOR_BYTES_MAX];
 
     /** The serial number of the next witness. Only the writer uses it. */
     long nextSerial;
+
+    /** Null until the head has been read or written. Only the writer uses it. */
+    private @Nullable SegmentLayout layout;
 
     Segment(long sequence, LogFile file) {
         this.sequence = sequence;
         this.file = file;
     }
 
+    SegmentLayout layout() {
+        return Objects.requireNonNull(layout);
+    }
+
+    void layout(SegmentLayout ofItsHead) {
+        layout = ofItsHead;
+    }
+
     /** The bytes of a segment's head and seal. */
-    static int overheadBytes(int groups) {
-        return LogRecord.bytes(2 * Integer.BYTES)
-                + Witness.SLOTS * Witness.slotBytes(groups)
+    static int overheadBytes(int groups, int segmentBytes) {
+        return SegmentLayout.of(groups, segmentBytes).recordsOffset()
                 + groups * LogRecord.bytes(Long.BYTES + SegmentLog.NOTE_BYTES_MAX)
                 + SEAL_BYTES;
     }
@@ -53,6 +61,15 @@ final class Segment {
 
     String name() {
         return name(sequence);
+    }
+
+    /** The sequence numbers of the segments among some files, in order. */
+    static List<Long> sequences(List<String> names) {
+        return names.stream()
+                .map(Segment::sequence)
+                .filter(sequence -> sequence != 0)
+                .sorted()
+                .toList();
     }
 
     /** The sequence number in a file's name, 0 if it is not the name of a segment. */

@@ -32,7 +32,7 @@ public record SegmentLogOptions(int groups, int segmentBytes, int segmentsMax, b
                 SEGMENT_BYTES_MIN,
                 SEGMENT_BYTES_MAX);
         // otherwise heads of segments would be most of the dead bytes
-        int leastBytes = 4 * Segment.overheadBytes(groups);
+        int leastBytes = 3 * Segment.overheadBytes(groups, segmentBytes);
         require(segmentBytes >= leastBytes, "segmentBytes", segmentBytes, leastBytes, SEGMENT_BYTES_MAX);
         require(segmentsMax >= 2 && segmentsMax <= 10_000, "segmentsMax", segmentsMax, 2, 10_000);
     }
@@ -54,6 +54,8 @@ public record SegmentLogOptions(int groups, int segmentBytes, int segmentsMax, b
 
     /** The longest entry: it must fit into a segment with its head and seal. */
     public int entryBytesMax() {
-        return Math.min(Location.BYTES_MAX, segmentBytes - Segment.overheadBytes(groups)) - LogRecord.HEADER_BYTES - 8;
+        return Math.min(Location.BYTES_MAX, segmentBytes - Segment.overheadBytes(groups, segmentBytes))
+                - LogRecord.HEADER_BYTES
+                - 8;
     }
 }

@@ -2,7 +2,9 @@ package io.mandate.server.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a segment sequentially through a window, so that recovery does not need memory for a whole file. */
@@ -12,20 +14,62 @@ final class SegmentReader {
     private final LogFile file;
     private final long sequence;
     private final LogRecord format;
-    private final int size;
+    private final int fileBytes;
+
+    /** The bytes that are read in place of the file's, in the order in which they were given. */
+    private final List<Mended> mended = new ArrayList<>();
+
+    private int size;
     private ByteBuffer window;
     private int windowStart;
+
+    private record Mended(int offset, LogBatch.Payload content) {}
 
     SegmentReader(LogFile file, long sequence, LogRecord format) throws IOException {
         this.file = file;
         this.sequence = sequence;
         this.format = format;
-        this.size = (int) Math.min(file.size(), Location.OFFSET_MAX);
+        this.fileBytes = (int) Math.min(file.size(), Location.OFFSET_MAX);
+        this.size = fileBytes;
         this.window = ByteBuffer.allocate(Math.min(size, WINDOW_BYTES_MAX)).limit(0);
     }
 
     int size() {
         return size;
+    }
+
+    /** Reads these bytes from now on in place of the file's, unless the file ends before their start. */
+    void mend(int offset, byte[] bytes) throws IOException {
+        if (bytes.length == 0 || offset > size || offset + bytes.length > Location.OFFSET_MAX) {
+            return;
+        }
+        int from = fill(offset, bytes.length) ? offset - windowStart : -1;
+        if (from < 0 || !Arrays.equals(bytes, 0, bytes.length, window.array(), from, from + bytes.length)) {
+            mended.add(new Mended(offset, new LogBatch.Payload(bytes)));
+            size = Math.max(size, offset + bytes.length);
+            window.limit(0);
+        }
+    }
+
+    /** Whether the file differs from what is read. */
+    boolean isMended() {
+        return !mended.isEmpty();
+    }
+
+    /** Makes the file what is read; that is not durable yet. */
+    void writeMended() throws IOException {
+        for (Mended part : mended) {
+            file.write(ByteBuffer.wrap(part.content().bytes), part.offset());
+        }
+    }
+
+    /** The layout that the first record states; null if that is unreadable, another segment's, or unknown. */
+    @Nullable
+    SegmentLayout layout() throws IOException {
+        LogRecord.Header head = at(0);
+        return head == null || head.type() != RecordType.SEGMENT || head.index() != sequence
+                ? null
+                : SegmentLayout.read(head.group(), ByteBuffer.wrap(payload(0, head)));
     }
 
     /** The record at an offset, null if there is none. */
@@ -84,13 +128,20 @@ final class SegmentReader {
         if (offset < windowStart || offset + bytes > windowStart + window.limit()) {
             window = window.capacity() >= bytes ? window.clear() : ByteBuffer.allocate(bytes);
             window.limit(Math.min(window.capacity(), size - offset));
+            int end = window.limit();
             file.read(window, offset);
-            if (window.hasRemaining()) {
+            if (offset + window.position() < Math.min(fileBytes, offset + end)) {
                 throw new IOException(
                         "the file ended at byte " + (offset + window.position()) + " although its size is " + size);
             }
             windowStart = offset;
-            window.flip();
+            for (Mended part : mended) {
+                int from = Math.max(offset, part.offset());
+                int to = Math.min(offset + end, part.offset() + part.content().bytes.length);
+                if (from < to) {
+                    window.put(from - offset, part.content().bytes, from - part.offset(), to - from);
+                }
+            }
         }
         window.position(0);
         return true;

@@ -2,7 +2,6 @@ package io.mandate.server.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.zip.Checksum;
 
@@ -34,11 +33,11 @@ final class SegmentWriter {
     /**
      * Continues a segment.
      *
-     * @param position the offset of the next record; the file ends there
+     * @param position the offset of the next record; the file ends with its sector
      */
     SegmentWriter(SegmentLogOptions options, Checksum checksum, Segment segment, int position) {
         this.segmentBytes = options.segmentBytes();
-        this.slot = ByteBuffer.allocate(Witness.slotBytes(options.groups()));
+        this.slot = ByteBuffer.allocate(Witness.bytesMax(options.groups(), SegmentLayout.SECTOR_BYTES_MAX));
         this.format = new LogRecord(checksum);
         this.segment = segment;
         switchTo(segment, position);
@@ -50,7 +49,7 @@ final class SegmentWriter {
         batchStart = from;
         flushed = from;
         position = from;
-        zeroedEnd = from;
+        zeroedEnd = next.layout().sectorEnd(from);
     }
 
     Segment segment() {
@@ -98,6 +97,9 @@ final class SegmentWriter {
         buffer.flip();
         int count = buffer.remaining();
         if (count > 0) {
+            int tailStart = segment.layout().sectorStart(flushed + count);
+            int from = Math.max(flushed, tailStart);
+            buffer.get(from - flushed, segment.tail, from - tailStart, flushed + count - from);
             segment.file.write(buffer, flushed);
         }
         buffer.clear();
@@ -107,12 +109,11 @@ final class SegmentWriter {
     /** Appends the slots of a new segment, each with a witness of nothing. */
     void putSlots() throws IOException {
         flush();
-        segment.slotBytes = slot.capacity();
+        SegmentLayout layout = segment.layout();
+        position = layout.recordsOffset();
         for (int i = 0; i < Witness.SLOTS; i++) {
-            Arrays.fill(slot.array(), (byte) 0);
             int offset = fillSlot(0, Map.of());
-            segment.file.write(slot.clear(), offset);
-            position += slot.capacity();
+            segment.file.write(ByteBuffer.allocate(layout.slotBytes()).put(slot).clear(), offset);
         }
         flushed = position;
     }
@@ -123,7 +124,7 @@ final class SegmentWriter {
      */
     void witness(int end, Map<Integer, LogBatch.Payload> notes) throws IOException {
         flush();
-        if (segment.slotBytes > 0) {
+        if (segment.layout().slotBytes() > 0) {
             int offset = fillSlot(end, notes);
             segment.file.write(slot, offset);
         }
@@ -132,8 +133,8 @@ final class SegmentWriter {
     /** Makes the next witness in {@link #slot}; returns its offset. */
     private int fillSlot(int end, Map<Integer, LogBatch.Payload> notes) {
         long serial = segment.nextSerial++;
-        int offset = Witness.offset(serial, segment.slotBytes);
-        Witness.write(end, notes, slot.clear().position(LogRecord.HEADER_BYTES));
+        int offset = segment.layout().slotOffset(serial);
+        Witness.write(segment, end, position, notes, slot.clear().position(LogRecord.HEADER_BYTES));
         int length = slot.flip().limit() - LogRecord.HEADER_BYTES;
         int type = RecordType.WITNESS.code;
         int checksum = format.checksum(

@@ -1,6 +1,11 @@
 package io.mandate.server.log;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -8,40 +13,44 @@ import org.jspecify.annotations.Nullable;
 /**
  * Says how far a segment goes, away from its end, so that a lost end is noticed. A segment has two slots for witnesses
  * in its head, which are written in turns: each batch is followed by its witness, and one fsync covers both. A power
- * failure can so tear one slot, but not the other.
+ * failure can so destroy one slot, but not the other.
  *
- * <p>A witness is a {@link RecordType#WITNESS} record, whose payload is
+ * <p>The next batch begins within the sector in which this one ends, and may destroy it. So the witness has a copy of
+ * that sector. It fits into the page that is written anyway, whereas a new sector for each batch would make the log of
+ * small writes many times as large.
+ *
+ * <p>A witness is a {@link RecordType#WITNESS} record. Format 3 lacks the second and third part of its payload:
  *
  * <pre>
- *   end (4) | for each note: group (2), length (1), note
+ *   end (4) | end of the tail (4) | tail | for each note: group (2), length (1), note
  * </pre>
  *
  * @param serial grows by one with each witness of a segment; its lowest bit is the slot
  * @param start where the last batch begins. All before it was durable when this was written
  * @param end where that batch ends. It may have been acknowledged, or torn by a power failure
+ * @param tailStart the start of the sector within which the records end
+ * @param tail the records' bytes in that sector
  * @param notes those that groups get if the batch is incomplete, see {@link LogBatch#noteIfLost}
  */
-record Witness(long serial, int start, int end, Map<Integer, LogBatch.Payload> notes) {
+record Witness(
+        long serial, int start, int end, int tailStart, LogBatch.Payload tail, Map<Integer, LogBatch.Payload> notes) {
     static final int SLOTS = 2;
-
-    /** After the first record, whose payload is two numbers. */
-    private static final int FIRST_OFFSET = LogRecord.bytes(2 * Integer.BYTES);
 
     private static final int NOTE_HEADER_BYTES = Short.BYTES + 1;
 
-    /** The size of a slot that has room for a note of each group. */
-    static int slotBytes(int groups) {
-        return LogRecord.bytes(Integer.BYTES + groups * (NOTE_HEADER_BYTES + SegmentLog.NOTE_BYTES_MAX));
+    /** The size of a record that has room for a tail, and for a note of each group. */
+    static int bytesMax(int groups, int sectorBytes) {
+        return LogRecord.bytes(
+                2 * Integer.BYTES + sectorBytes + groups * (NOTE_HEADER_BYTES + SegmentLog.NOTE_BYTES_MAX));
     }
 
-    /** The offset of the slot in which the witness with this serial number is. */
-    static int offset(long serial, int slotBytes) {
-        return FIRST_OFFSET + (int) (serial % SLOTS) * slotBytes;
-    }
-
-    /** Writes the payload of a witness. */
-    static void write(int end, Map<Integer, LogBatch.Payload> notes, ByteBuffer payload) {
+    /** Writes the payload of a witness of a segment whose records end at {@code tailEnd}. */
+    static void write(Segment segment, int end, int tailEnd, Map<Integer, LogBatch.Payload> notes, ByteBuffer payload) {
         payload.putInt(end);
+        if (segment.layout().copiesTail()) {
+            payload.putInt(tailEnd)
+                    .put(segment.tail, 0, tailEnd - segment.layout().sectorStart(tailEnd));
+        }
         for (Map.Entry<Integer, LogBatch.Payload> note : notes.entrySet()) {
             byte[] bytes = note.getValue().bytes;
             payload.putShort(note.getKey().shortValue())
@@ -51,11 +60,21 @@ record Witness(long serial, int start, int end, Map<Integer, LogBatch.Payload> n
     }
 
     /** Reads a record whose checksum was verified; null if no log of so many groups has written it. */
-    static @Nullable Witness read(LogRecord.Header header, ByteBuffer payload, int groups) {
-        if (header.index() < 0 || header.index() > GroupIndex.INDEX_MAX || payload.remaining() < Integer.BYTES) {
+    static @Nullable Witness read(SegmentLayout layout, LogRecord.Header header, ByteBuffer payload, int groups) {
+        int numbers = layout.copiesTail() ? 2 : 1;
+        if (header.index() < 0
+                || header.index() > GroupIndex.INDEX_MAX
+                || payload.remaining() < numbers * Integer.BYTES) {
             return null;
         }
         int end = payload.getInt();
+        int tailEnd = layout.copiesTail() ? payload.getInt() : 0;
+        int tailStart = layout.sectorStart(tailEnd);
+        byte[] tail = new byte[tailEnd - tailStart];
+        if (tail.length > payload.remaining() || (tail.length > 0 && tailStart < layout.recordsOffset())) {
+            return null;
+        }
+        payload.get(tail);
         Map<Integer, LogBatch.Payload> notes = new TreeMap<>();
         while (payload.hasRemaining()) {
             int group = payload.remaining() < NOTE_HEADER_BYTES ? -1 : payload.getShort();
@@ -67,7 +86,23 @@ record Witness(long serial, int start, int end, Map<Integer, LogBatch.Payload> n
             payload.get(note);
             notes.put(group, new LogBatch.Payload(note));
         }
-        return new Witness(header.index(), header.batchStart(), end, notes);
+        return new Witness(header.index(), header.batchStart(), end, tailStart, new LogBatch.Payload(tail), notes);
+    }
+
+    /**
+     * Has a reader take the sectors of which a segment's witnesses have copies from those, and returns the latest
+     * witness. Of the other one only the durable bytes count, because a recovery may have cut off the rest.
+     *
+     * @param readable one or two witnesses
+     */
+    static Witness mend(SegmentReader reader, List<Witness> readable) throws IOException {
+        Witness latest = Collections.max(readable, Comparator.comparingLong(Witness::serial));
+        for (Witness witness : readable) {
+            byte[] tail = witness.tail.bytes;
+            long valid = witness.serial == latest.serial ? tail.length : (long) latest.start - witness.tailStart;
+            reader.mend(witness.tailStart, Arrays.copyOf(tail, (int) Math.max(0, Math.min(tail.length, valid))));
+        }
+        return latest;
     }
 
     /** Whether a segment whose readable records end here has lost what was certainly durable. */

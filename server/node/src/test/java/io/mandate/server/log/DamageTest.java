@@ -23,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 class DamageTest {
     private static final int SEGMENT_BYTES = 4096;
 
+    /** Each entry ends with a sector, so no witness has a copy of it. */
+    private static final SegmentLayout LAYOUT = SegmentLayout.of(2, SEGMENT_BYTES);
+
     @TempDir
     Path directory;
 
@@ -78,11 +81,11 @@ class DamageTest {
 
     /** The offset of a record in a segment of {@link #write}, counted from 0 after the head. */
     private static int offset(int record) {
-        return slot(1) + Witness.slotBytes(2) + record * LogRecord.bytes(100);
+        return LAYOUT.recordsOffset() + record * LogRecord.bytes(100);
     }
 
     private static int slot(int number) {
-        return Witness.offset(number, Witness.slotBytes(2));
+        return LAYOUT.slotOffset(number);
     }
 
     private void change(Path file, int offset, byte... bytes) throws IOException {
@@ -279,6 +282,17 @@ class DamageTest {
     }
 
     @Test
+    void aLogThatIsRefusedKeepsItsUnfinishedWrite() throws IOException {
+        write(100);
+        Files.delete(file(1));
+        Path last = files().get(files().size() - 1);
+        change(last, (int) Files.size(last) - 1, (byte) 1);
+        byte[] before = Files.readAllBytes(last);
+        assertThatThrownBy(() -> open(false)).isInstanceOf(DamagedLogException.class);
+        assertThat(last).hasBinaryContent(before);
+    }
+
+    @Test
     void aMissingLogIsRefusedUnlessItMayBeCreated() throws IOException {
         write(10);
         Files.delete(file(1));
@@ -369,7 +383,7 @@ class DamageTest {
 
     private static boolean isPadding(int at) {
         if (at < slot(0)) {
-            return at >= LogRecord.HEADER_BYTES + 2 * Integer.BYTES;
+            return at >= LogRecord.HEADER_BYTES + 3 * Integer.BYTES;
         }
         int offsetInRecord = (at - offset(0)) % LogRecord.bytes(100);
         return at >= offset(0) && offsetInRecord >= LogRecord.HEADER_BYTES + 100;

@@ -47,7 +47,7 @@ class LogCheckTest {
             assertThat(checkAll(log)).isGreaterThan(12L * ENTRY_BYTES);
             Path file = directory.resolve(Segment.name(1));
             byte[] whole = Files.readAllBytes(file);
-            int first = LogRecord.bytes(2 * Integer.BYTES) + Witness.SLOTS * Witness.slotBytes(1);
+            int first = SegmentLayout.of(1, 2_048).recordsOffset();
             int entries = (Segment.limit(2_048) - first) / LogRecord.bytes(ENTRY_BYTES);
             for (int at = first; at < first + entries * LogRecord.bytes(ENTRY_BYTES) + LogRecord.HEADER_BYTES; at++) {
                 byte[] flipped = whole.clone();
@@ -80,7 +80,7 @@ class LogCheckTest {
             log.write(new LogBatch().append(1, 1, List.of("idle".getBytes(StandardCharsets.UTF_8))));
             Path file = directory.resolve(Segment.name(1));
             byte[] bytes = Files.readAllBytes(file);
-            bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("idle")] ^= 1;
+            bytes[new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("idle")] ^= 1;
             Files.write(file, bytes, StandardOpenOption.WRITE);
             for (int i = 0; i < 15; i++) {
                 append(log, 4);

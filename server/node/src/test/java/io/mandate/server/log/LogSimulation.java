@@ -23,6 +23,9 @@ final class LogSimulation {
     private static final int STARTS = 8;
     private static final int ENTRY_BYTES_MAX = 200;
 
+    /** The smallest segments whose layout has the sectors of the simulated disk. */
+    private static final int SEGMENT_BYTES_MIN = 64 * SimulatedDisk.SECTOR_BYTES;
+
     private final SplittableRandom random;
     private final SimulatedDisk disk;
     private final SegmentLogOptions options;
@@ -92,7 +95,7 @@ final class LogSimulation {
     LogSimulation(long seed, EnumSet<SimulatedDisk.PlantedFault> faults) {
         this.random = new SplittableRandom(seed);
         this.disk = new SimulatedDisk(random.split(), faults);
-        int segmentBytes = 4 * Segment.overheadBytes(GROUPS) + 512 * random.nextInt(3);
+        int segmentBytes = SEGMENT_BYTES_MIN + 512 * random.nextInt(3);
         this.options = new SegmentLogOptions(GROUPS, segmentBytes, 2 + random.nextInt(4), true);
     }
 

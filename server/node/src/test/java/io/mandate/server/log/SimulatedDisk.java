@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A disk whose power can fail at any operation. Each unforced change is then kept, lost or torn at random: each sector
- * of a write, each change of a size, each name in the directory independently, in any order.
+ * of a write, each change of a size, each name in the directory independently, in any order. A sector that is being
+ * written may also be destroyed as a whole, with what was durable in it.
  */
 final class SimulatedDisk implements LogDisk {
-    private static final int SECTOR_BYTES = 64;
+    static final int SECTOR_BYTES = 64;
 
     /** A fault of a log, planted in its disk. */
     enum PlantedFault {
@@ -71,7 +72,7 @@ final class SimulatedDisk implements LogDisk {
             }
             put(durableNames, name, names.get(name));
         }
-        int lossMode = random.nextInt(4);
+        int lossMode = random.nextInt(6);
         names.values().forEach(content -> content.powerFailed(lossMode));
     }
 
@@ -107,7 +108,7 @@ final class SimulatedDisk implements LogDisk {
             case 0 -> Arrays.fill(bytes, nearEnd, end, (byte) 0);
             case 1 -> bytes = Arrays.copyOf(bytes, nearEnd);
             case 2 -> flip(bytes, nearEnd);
-            case 3 -> flip(bytes, random.nextInt(Math.min(end, 300)));
+            case 3 -> flip(bytes, random.nextInt(Math.min(end, 600)));
             default -> flip(bytes, random.nextInt(end));
         }
         file.bytes = bytes;
@@ -198,9 +199,9 @@ final class SimulatedDisk implements LogDisk {
             if (witness && position < bytes.length && faults.contains(PlantedFault.WITNESS_NOT_WRITTEN)) {
                 return;
             }
-            for (int at = 0; at < written.length; at += SECTOR_BYTES) {
-                changes.add(new DiskChange(
-                        position + at, Arrays.copyOfRange(written, at, Math.min(written.length, at + SECTOR_BYTES))));
+            for (int at = 0, end; at < written.length; at = end) {
+                end = Math.min(written.length, at + SECTOR_BYTES - (int) (position + at) % SECTOR_BYTES);
+                changes.add(new DiskChange(position + at, Arrays.copyOfRange(written, at, end)));
             }
             bytes = applied(bytes, new DiskChange(position, written));
             operation();
@@ -240,7 +241,8 @@ final class SimulatedDisk implements LogDisk {
         /**
          * Applies a power failure.
          *
-         * @param lossMode 0: all unforced changes are lost; 1: none is; otherwise each at random
+         * @param lossMode 0: all unforced changes are lost; 1: none is; otherwise each at random; 3: some are torn;
+         *     from 4 on: some of their sectors are destroyed
          */
         void powerFailed(int lossMode) {
             byte[] left = durable;
@@ -250,9 +252,27 @@ final class SimulatedDisk implements LogDisk {
                     left = applied(left, torn ? change.torn(random) : change);
                 }
             }
+            for (DiskChange change : changes) {
+                if (lossMode >= 4 && random.nextInt(lossMode == 4 ? 2 : 8) == 0) {
+                    left = destroyed(left, change);
+                }
+            }
             bytes = left;
             durable = left;
             changes.clear();
+        }
+
+        /** A truncation writes the sector within which the file then ends. */
+        private byte[] destroyed(byte[] content, DiskChange change) {
+            int from = (int) change.position / SECTOR_BYTES * SECTOR_BYTES;
+            if (from >= content.length || (change.bytes == null && from == change.position)) {
+                return content;
+            }
+            byte[] sector = new byte[Math.min(SECTOR_BYTES, content.length - from)];
+            if (random.nextBoolean()) {
+                random.nextBytes(sector);
+            }
+            return applied(content, new DiskChange(from, sector));
         }
     }
 

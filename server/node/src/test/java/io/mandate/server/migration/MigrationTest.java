@@ -83,7 +83,7 @@ class MigrationTest {
                 .containsOnlyKeys(
                         "identity", "lock", "members", Fixtures.FIRST_SEGMENT, "snapshots/0/0000000000000065");
         before.keySet().removeAll(List.of("format", "replacing"));
-        assertThat(identity(node.dataDirectory())).containsAllEntriesOf(before).containsEntry("format", "6");
+        assertThat(identity(node.dataDirectory())).containsAllEntriesOf(before).containsEntry("format", "7");
         assertThat(migrated(node)).as("a second start").isEqualTo(files);
     }
 

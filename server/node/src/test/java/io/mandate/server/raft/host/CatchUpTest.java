@@ -100,9 +100,9 @@ class CatchUpTest {
                 Path segment = directory.resolve("member-" + member).resolve("log/0000000000000001.log");
                 try (SeekableByteChannel file =
                         Files.newByteChannel(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                    ByteBuffer start = ByteBuffer.allocate(16 << 10);
+                    ByteBuffer start = ByteBuffer.allocate(64 << 10);
                     file.read(start);
-                    int at = new String(start.array(), StandardCharsets.ISO_8859_1).indexOf("rots");
+                    int at = new String(start.array(), StandardCharsets.ISO_8859_1).lastIndexOf("rots");
                     file.position(at).write(ByteBuffer.allocate(1));
                 }
             }

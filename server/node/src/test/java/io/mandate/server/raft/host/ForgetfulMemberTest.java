@@ -26,6 +26,9 @@ class ForgetfulMemberTest {
     private static final List<Long> MEMBERS = List.of(1L, 2L, 3L);
     private static final long NO_SNAPSHOTS = 1_000_000;
 
+    /** Follows a text that is to be damaged, because the log restores its last sector from a copy. */
+    private static final String BEYOND_THE_SECTOR = " ".repeat(4_096);
+
     @TempDir
     Path directory;
 
@@ -81,7 +84,7 @@ class ForgetfulMemberTest {
             long damaged = TestCluster.id(cluster.follower());
             long lagging = third(leader, damaged);
             cluster.stop(lagging);
-            cluster.put(0, "k", "acknowledged");
+            cluster.put(0, "k", "acknowledged" + BEYOND_THE_SECTOR);
             Path crashed = imageOf(cluster, damaged);
             cluster.stop(damaged);
             cluster.stop(leader);
@@ -96,7 +99,8 @@ class ForgetfulMemberTest {
             cluster.start(leader, false);
 
             for (RaftReplica replica : cluster.all()) {
-                assertThat(TestCluster.readWhileLeadersMove(replica, "k")).isEqualTo("acknowledged");
+                assertThat(TestCluster.readWhileLeadersMove(replica, "k"))
+                        .isEqualTo("acknowledged" + BEYOND_THE_SECTOR);
             }
             logged.await("INFO log-complete-again", 1);
             assertThat(logged.all()).noneMatch(line -> line.contains("went-back"));
@@ -107,7 +111,7 @@ class ForgetfulMemberTest {
     void aSingleNodeWhoseLastWriteIsTornStartsByItself() throws IOException {
         try (TestCluster cluster = new TestCluster(directory, 1, NO_SNAPSHOTS).startAll()) {
             cluster.put(0, "k", "whole");
-            cluster.put(0, "k", "torn value");
+            cluster.put(0, "k", "torn value" + BEYOND_THE_SECTOR);
             Path crashed = imageOf(cluster, 1);
             cluster.stop(1);
             damage(crashed, "torn value");

@@ -116,9 +116,25 @@ class SmallFilesTest {
                 default -> labelled.write(disks);
             }
             Identity.open(node).close();
-            assertThat(DurableProperties.read(identityFile)).isEqualTo(present).containsEntry("format", "6");
+            assertThat(DurableProperties.read(identityFile)).isEqualTo(present).containsEntry("format", "7");
             assertThat(labelled.read()).isEqualTo(disks);
         }
+    }
+
+    @Test
+    void formatSixIsUpgradedWithoutMakingUpForAMissingFile() throws IOException {
+        ReplicaOptions node = initialized("six");
+        Path identityFile = node.dataDirectory().resolve("identity");
+        Map<String, String> present = DurableProperties.read(identityFile);
+        Map<String, String> old = DurableProperties.read(identityFile);
+        old.put("format", "6");
+        DurableProperties.write(identityFile, old);
+        Identity.open(node).close();
+        assertThat(DurableProperties.read(identityFile)).isEqualTo(present);
+
+        DurableProperties.write(identityFile, old);
+        Files.delete(node.dataDirectory().resolve("members"));
+        assertThatThrownBy(() -> Identity.open(node).close()).hasMessageContaining("members is missing");
     }
 
     @Test
