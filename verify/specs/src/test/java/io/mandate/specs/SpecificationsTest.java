@@ -36,7 +36,8 @@ class SpecificationsTest {
         "BoundLease, BoundLease",
         "ClosedConnection, ClosedConnection",
         "HandOver, HandOver",
-        "RestoredTokens, RestoredTokens"
+        "RestoredTokens, RestoredTokens",
+        "Forgetting, Forgetting"
     })
     void theModelKeepsItsPromises(String specification, String model) throws Exception {
         String output = check(specification, model, "None");
@@ -70,7 +71,17 @@ class SpecificationsTest {
         "RestoredTokens, FixedStep, Invariant TokensGrow",
         "RestoredTokens, LeastStep, Invariant TokensGrow",
         "RestoredTokens, LeadNotStored, Invariant TokensGrow",
-        "RestoredTokens, LeapAfterTheBackupIgnored, Invariant TokensGrow"
+        "RestoredTokens, LeapAfterTheBackupIgnored, Invariant TokensGrow",
+        "Forgetting, Rules771cf597, Invariant NoCopyDestroyed",
+        "Forgetting, JoinProvesLoss, Invariant NoCopyDestroyed",
+        "Forgetting, RecoveringIgnoresItsLog, Invariant NoCopyDestroyed",
+        "Forgetting, RecoveringNeverStands, Invariant Electable",
+        "Forgetting, DoubtIgnored, Invariant NoCopyDestroyed",
+        "Forgetting, MajorityOfAbstentions, Invariant NoCopyDestroyed",
+        "Forgetting, AbstentionAfterARestartCounts, Invariant NoCopyDestroyed",
+        "Forgetting, RecoveringCounts, Invariant NoCopyDestroyed",
+        "Forgetting, RecoveryWaitsForAMajority, Invariant NoCopyDestroyed",
+        "Forgetting, NoReminders, Invariant NoCopyDestroyed"
     })
     @Tag("mistakes")
     void eachMistakeBreaksAPromise(String specification, String mistake, String promise) throws Exception {
