@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -182,6 +183,14 @@ final class NodeFlags {
             description = "Become the only member of a new cluster, after the majority is lost for good.")
     boolean forceNewCluster;
 
+    @Option(
+            names = "--give-up-members",
+            split = ",",
+            paramLabel = "ID",
+            description = "Members whose disks are lost for good, if the warning no-leader says that an election waits"
+                    + " for them. A write that only they have is lost.")
+    List<String> givenUpMembers = new ArrayList<>();
+
     @Mixin
     MemberFlags member;
 
@@ -207,6 +216,8 @@ final class NodeFlags {
                 () -> builder.listenMetricsUrls(FlagUrls.toListenOn("--listen-metrics-urls", listenMetricsUrls)),
                 () -> builder.joinExisting(
                         oneOf("--initial-cluster-state", initialClusterState, "new", "existing") == 1),
+                () -> builder.givenUpMembers(
+                        givenUpMembers.stream().map(NodeFlags::memberId).collect(Collectors.toSet())),
                 () -> builder.raft(raft(findings)),
                 () -> builder.api(new EtcdApiOptions(quotaBytes(findings), (int)
                         Bounds.within("--max-txn-ops", transactionOperationsMax, 1, Integer.MAX_VALUE))),
@@ -228,6 +239,17 @@ final class NodeFlags {
                 .clusterToken(cluster.token())
                 .corsOrigins(Set.copyOf(corsOrigins))
                 .forceNewCluster(forceNewCluster)::build);
+    }
+
+    private static long memberId(String text) {
+        try {
+            return Long.parseUnsignedLong(text.strip(), 16);
+        } catch (NumberFormatException malformed) {
+            throw new IllegalArgumentException(
+                    "--give-up-members '" + text + "' is no member id: write up to 16 hexadecimal digits, as the"
+                            + " warning no-leader prints them",
+                    malformed);
+        }
     }
 
     /** What is wrong with the certificates and keys that the settings name, each file judged alone. Reads them. */

@@ -123,6 +123,7 @@ public final class Node implements AutoCloseable {
         Comparisons comparisons = parts.add(new Comparisons(host.replicas(), host::abandonData));
         comparisons.failure().thenAccept(failure::complete);
         ready.thenRun(comparisons::start);
+        host.giveUp(options.givenUpMembers());
         host.start(options.initialClusterWait());
         ClientPort.Content content = new ClientPort.Content(
                 api.services(),

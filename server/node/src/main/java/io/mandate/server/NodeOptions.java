@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param initialClusterWait how long a new cluster waits for all nodes of {@code initialCluster}, before a majority of
  *     them begins it; by default not at all
  * @param listenMetricsUrls these serve only {@code /metrics} and the health checks; with https, by {@code clientTls}
+ * @param givenUpMembers see {@link Builder#givenUpMembers}
  */
 public record NodeOptions(
         String name,
@@ -56,12 +57,14 @@ public record NodeOptions(
         @Nullable BackupSchedule backups,
         boolean forceNewCluster,
         Duration initialClusterWait,
-        List<URI> listenMetricsUrls)
+        List<URI> listenMetricsUrls,
+        Set<Long> givenUpMembers)
         implements NodeOptionsForwards {
     private static final Duration INITIAL_CLUSTER_WAIT_MAX = Duration.ofDays(365);
 
     public NodeOptions {
         corsOrigins = Set.copyOf(corsOrigins);
+        givenUpMembers = Set.copyOf(givenUpMembers);
         listenClientUrls = List.copyOf(listenClientUrls);
         advertiseClientUrls = List.copyOf(advertiseClientUrls);
         initialCluster = Map.copyOf(initialCluster);
@@ -96,6 +99,52 @@ public record NodeOptions(
             throw new IllegalArgumentException(
                     "--peer-cert-file needs --peer-trusted-ca-file: members check each other");
         }
+    }
+
+    /** Options that give up no member. */
+    public NodeOptions(
+            String name,
+            Path dataDirectory,
+            List<URI> listenClientUrls,
+            List<URI> advertiseClientUrls,
+            URI listenPeerUrl,
+            Map<String, URI> initialCluster,
+            boolean joinExisting,
+            String clusterToken,
+            RaftSettings raft,
+            EtcdApiOptions api,
+            WatchLimits watches,
+            AutoCompaction autoCompaction,
+            @Nullable TlsOptions clientTls,
+            @Nullable TlsOptions peerTls,
+            AuthOptions auth,
+            Set<String> corsOrigins,
+            @Nullable BackupSchedule backups,
+            boolean forceNewCluster,
+            Duration initialClusterWait,
+            List<URI> listenMetricsUrls) {
+        this(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                listenPeerUrl,
+                initialCluster,
+                joinExisting,
+                clusterToken,
+                raft,
+                api,
+                watches,
+                autoCompaction,
+                clientTls,
+                peerTls,
+                auth,
+                corsOrigins,
+                backups,
+                forceNewCluster,
+                initialClusterWait,
+                listenMetricsUrls,
+                Set.of());
     }
 
     /** Options with which a majority begins a new cluster at once. */
@@ -214,6 +263,7 @@ public record NodeOptions(
         private @Nullable BackupSchedule backups;
         private boolean forceNewCluster;
         private Duration initialClusterWait = Duration.ZERO;
+        private Set<Long> givenUpMembers = Set.of();
 
         private Builder(String name, Path dataDirectory) {
             this.name = name;
@@ -319,6 +369,17 @@ public record NodeOptions(
         }
 
         /**
+         * Gives up the disks of these members, and any write that only they have. The node refuses their connections,
+         * and its elections do not wait for them. All remaining members need this if they log {@code no-leader} and
+         * wait for a member whose disk is lost for good. A node that replaces such a member gets a new id, so the
+         * setting may stay.
+         */
+        public Builder givenUpMembers(Set<Long> memberIds) {
+            this.givenUpMembers = memberIds;
+            return this;
+        }
+
+        /**
          * Builds the options.
          *
          * @throws IllegalArgumentException if one is invalid; the message names it and its bound
@@ -344,7 +405,8 @@ public record NodeOptions(
                     backups,
                     forceNewCluster,
                     initialClusterWait,
-                    listenMetricsUrls);
+                    listenMetricsUrls,
+                    givenUpMembers);
         }
     }
 }

@@ -107,6 +107,11 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
                 : List.of();
     }
 
+    /** The members that must all agree in an election that needs abstentions. */
+    public List<Long> unanimity() {
+        return Stream.concat(voters.stream(), possibleVoters().stream()).toList();
+    }
+
     public boolean isMember(long member) {
         return isVoter(member) || learners.contains(member);
     }

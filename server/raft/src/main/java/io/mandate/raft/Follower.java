@@ -3,7 +3,7 @@ package io.mandate.raft;
 /** A member that follows a leader, or waits for one. */
 final class Follower implements Role {
     private final long leader;
-    private final long timeoutNanos;
+    private long timeoutNanos;
     private long heardNanos;
     private long verifiedIndex;
     private long round;
@@ -23,6 +23,11 @@ final class Follower implements Role {
     @Override
     public long dueNanos() {
         return heardNanos + timeoutNanos;
+    }
+
+    @Override
+    public void postpone(long nanos) {
+        timeoutNanos += leader == Ballot.NOBODY ? nanos : 0;
     }
 
     void heard(long nowNanos) {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /**
  * A member that leads: it replicates its log to the others, and learns from them what is committed and whether it still
@@ -48,7 +49,7 @@ final class Leader implements Role {
         log.append(term, TermStart.INSTANCE);
         this.firstIndex = log.lastIndex();
         this.promises = promises;
-        this.recoveries = new Recoveries(log, rounds, others, self, firstIndex);
+        this.recoveries = new Recoveries(log, rounds, others, this::isAwaited, firstIndex);
         this.heartbeatNanos = core.nowNanos();
         updateMembers();
     }
@@ -168,12 +169,30 @@ final class Leader implements Role {
 
     /** Whether it may go on leading: a majority has answered within an election timeout (§6.2). */
     boolean hearsMajority() {
-        return log.configuration().hasMajority(member -> member == self || hears(member));
+        return log.configuration().hasMajority(member -> member == self || isRecent(member, Progress::heardNanos))
+                || canEndRecoveries();
     }
 
-    private boolean hears(long member) {
+    /**
+     * Members that are recovering keep a leader while every voter answers, because they count as soon as they have
+     * caught up, however long that takes. Otherwise they would only keep the others from electing a leader that works.
+     */
+    private boolean canEndRecoveries() {
+        return log.configuration().hasMajority(member -> member == self || answers(member))
+                && log.candidates().filter(this::isAwaited).allMatch(this::answers);
+    }
+
+    private boolean isAwaited(long member) {
+        return member != self && !core.isGivenUp(member);
+    }
+
+    private boolean answers(long member) {
+        return isRecent(member, Progress::answeredNanos);
+    }
+
+    private boolean isRecent(long member, ToLongFunction<Progress> moment) {
         Progress progress = others.get(member);
-        return progress != null && core.nowNanos() - progress.heardNanos() <= options.electionTimeoutNanos();
+        return progress != null && core.nowNanos() - moment.applyAsLong(progress) <= options.electionTimeoutNanos();
     }
 
     void onAppendResponse(AppendResponse response) {
@@ -197,6 +216,7 @@ final class Leader implements Role {
             return;
         }
         replicated(progress, request.response());
+        progress.answered(core.nowNanos());
         if (recoveries.request(request)) {
             core.send(new RecoveryResponse(self, request.from(), term, request.nonce(), log.last()));
         }
@@ -214,7 +234,7 @@ final class Leader implements Role {
                 response.round(),
                 rounds.round());
         if (progress.accepted(response)
-                && progress.state() == Progress.State.SNAPSHOT
+                && progress.state() != Progress.State.REPLICATE
                 && progress.matchIndex() >= log.start().index()) {
             progress.probe(progress.matchIndex() + 1);
         }
@@ -344,7 +364,7 @@ final class Leader implements Role {
                 core.needSnapshot(member);
             } else if (!log.isInMemory(progress.nextIndex())) {
                 progress.startReading();
-                core.needEntries(new Ready.LogRead(member, progress.nextIndex(), options.messageBytesMax()));
+                core.needEntries(new Ready.LogRead(member, term, progress.nextIndex(), options.messageBytesMax()));
             } else {
                 List<Entry> entries = log.entries(progress.nextIndex(), options.messageBytesMax());
                 send(member, progress, log.position(progress.nextIndex() - 1), entries);
@@ -402,11 +422,11 @@ final class Leader implements Role {
         }
     }
 
-    /** The caller has sent a snapshot, or has failed to. */
+    /** The caller has sent a snapshot, or has failed to. The member's answer to a probe says what it has now. */
     void snapshotSent(long member) {
         Progress progress = others.get(member);
         if (progress != null && progress.state() == Progress.State.SNAPSHOT) {
-            progress.probeLater();
+            progress.probeLater(log.lastIndex() + 1);
         }
     }
 
@@ -437,7 +457,7 @@ final class Leader implements Role {
 
     /** Whether a member that answers waits for entries or a snapshot from the caller. */
     boolean awaitsCaller() {
-        return others.entrySet().stream().anyMatch(other -> other.getValue().awaitsCaller() && hears(other.getKey()));
+        return others.entrySet().stream().anyMatch(other -> other.getValue().awaitsCaller() && answers(other.getKey()));
     }
 
     /** Whether it must step down, as it was removed and that is committed (§4.2.2). */

@@ -40,7 +40,7 @@ final class Outbox {
         (isBallotDurable() ? messages : durableMessages).add(message);
     }
 
-    private boolean isBallotDurable() {
+    boolean isBallotDurable() {
         return ballot == null && persistedNumber >= ballotNumber;
     }
 

@@ -40,6 +40,10 @@ final class Progress {
     private boolean reading;
 
     private long heardNanos;
+
+    /** As {@link #heardNanos}, with the answers of a member that is recovering. */
+    private long answeredNanos;
+
     private long round;
     private long sentRound;
     private long toldCommittedIndex;
@@ -48,6 +52,7 @@ final class Progress {
     Progress(long nextIndex, long nowNanos) {
         this.nextIndex = nextIndex;
         this.heardNanos = nowNanos;
+        this.answeredNanos = nowNanos;
         checkIndexes();
     }
 
@@ -83,6 +88,10 @@ final class Progress {
 
     long heardNanos() {
         return heardNanos;
+    }
+
+    long answeredNanos() {
+        return answeredNanos;
     }
 
     /** The latest read round that the member has responded to. */
@@ -133,9 +142,9 @@ final class Progress {
     }
 
     /** Probes from the next heartbeat on: the member may not be reachable now. */
-    void probeLater() {
+    void probeLater(long index) {
         check(state == State.SNAPSHOT, "a snapshot was sent to a member that is at entry %d and needs none", nextIndex);
-        probe(matchIndex + 1);
+        probe(index);
         probing = true;
     }
 
@@ -169,8 +178,14 @@ final class Progress {
         }
     }
 
-    /** Any answer shows that the member lives, and in which round it still followed. */
+    /** Any answer shows that the member lives. */
+    void answered(long nowNanos) {
+        answeredNanos = nowNanos;
+    }
+
+    /** An answer that counts also shows in which round the member still followed. */
     void heard(long answeredRound, long nowNanos) {
+        answered(nowNanos);
         heardNanos = nowNanos;
         round = Math.max(round, answeredRound);
     }

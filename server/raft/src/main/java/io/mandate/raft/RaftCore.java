@@ -31,27 +31,19 @@ import java.util.random.RandomGenerator;
  *   </tr>
  *   <tr><td>Candidate</td><td>a majority has voted for it, or each voter has or abstains</td><td>Leader</td></tr>
  *   <tr><td>Candidate</td><td>a majority has refused</td><td>Follower</td></tr>
- *   <tr><td>Candidate</td><td>no decision within the election timeout</td><td>Candidate, for a pre-vote</td></tr>
+ *   <tr><td>Candidate</td><td>no decision within the election timeout</td><td>Candidate, for a pre-vote; late
+ *   votes still count</td></tr>
  *   <tr><td>Follower</td><td>the leader wants to hand over to it</td><td>Candidate, in the next term</td></tr>
  *   <tr><td>Leader</td><td>no majority heard within the election timeout, or it was removed</td><td>Follower</td></tr>
  *   <tr><td>Leader</td><td>it resigns</td><td>Follower</td></tr>
  *   <tr><td>any</td><td>a message of a later term, or of this term's leader</td><td>Follower</td></tr>
- *   <tr><td>any</td><td>a proof that its disk has gone back in time</td><td>Follower, until it has recovered</td></tr>
+ *   <tr><td>any</td><td>a proof that its disk has gone back in time</td><td>Follower, which is recovering</td></tr>
  * </table>
  *
  * A bug that would break Raft's guarantees, here or in another member, ends with an {@link AssertionError}; the caller
  * must then stop the node.
  */
 public final class RaftCore {
-    /** The delay of the first candidate after a leader has died: the others must have noticed it too. */
-    private static final long FIRST_CANDIDATE_NANOS = 10_000_000;
-
-    /**
-     * The delay between two candidates, so that the first has won before the second stands, also on a busy machine,
-     * where it waits for a processor.
-     */
-    private static final long NEXT_CANDIDATE_NANOS = 200_000_000;
-
     private final RaftOptions options;
     private final long self;
     private final RandomGenerator random;
@@ -60,19 +52,13 @@ public final class RaftCore {
     private final Reads reads;
     private final Promises promises;
     private final Receiver receiver;
+    private final ElectionTiming timing;
     private long nowNanos;
     private Ballot ballot;
     private Role role;
-
-    /** Until then it stands for election after a short time, as there is known to be no leader. */
-    private long hastyUntilNanos;
-
-    /** When this member has last learned of a new term. */
-    private long termBeganNanos;
-
     private boolean wantsCommits;
     private boolean refrains;
-    private Set<Long> lostDisks = Set.of();
+    private Set<Long> givenUp = Set.of();
 
     /** That of this process' {@link RecoveryRequest}s, while the ballot says that it is recovering. */
     private long recoveryNonce;
@@ -99,8 +85,7 @@ public final class RaftCore {
         this.self = self;
         this.random = random;
         this.nowNanos = nowNanos;
-        this.hastyUntilNanos = nowNanos;
-        this.termBeganNanos = nowNanos;
+        this.timing = new ElectionTiming(options, random, nowNanos);
         this.log = new RaftLog(snapshot, entries, options.memoryBytesMax());
         this.outbox = new Outbox(log);
         this.ballot = ballot;
@@ -112,7 +97,7 @@ public final class RaftCore {
             promises.note(ballot.vote(), ballot.term(), Position.ZERO);
         }
         this.recoveryNonce = ballot.isRecovering() ? random.nextLong() : 0;
-        this.role = new Follower(Ballot.NOBODY, electionDelayNanos(), nowNanos);
+        this.role = new Follower(Ballot.NOBODY, timing.nextWaitNanos(nowNanos), nowNanos);
         standSoon(Ballot.NOBODY);
     }
 
@@ -129,7 +114,17 @@ public final class RaftCore {
 
     /** When {@link #ready} must be called again, if nothing else happens before. */
     public long dueNanos() {
-        return role.dueNanos();
+        return waitsForDisk() ? nowNanos + options.electionTimeoutNanos() : role.dueNanos();
+    }
+
+    /** No election times out while this member writes its term or vote: nobody can have heard of them yet. */
+    private boolean waitsForDisk() {
+        return !(role instanceof Leader) && !outbox.isBallotDurable();
+    }
+
+    /** Whether this member has given a vote, to another or to itself, that it cannot send yet. */
+    boolean isWritingVote() {
+        return ballot.vote() != Ballot.NOBODY && waitsForDisk();
     }
 
     /** A message of another member has arrived. */
@@ -151,6 +146,7 @@ public final class RaftCore {
 
     public void recallAcknowledgedByAll(Position stored) {
         promises.noteOfAll(stored);
+        log.recallCommitted(stored);
     }
 
     /** Whether a reminder proves that this member's disk has gone back in time. */
@@ -159,8 +155,8 @@ public final class RaftCore {
     }
 
     /**
-     * This member's disk has gone back in time, as another group on it may have found out. The member neither campaigns
-     * nor counts towards a majority until a leader has ended its recovery.
+     * This member's disk has gone back in time, as another group on it may have found out. The member counts towards no
+     * majority until a leader has ended its recovery, or all voters have elected it.
      */
     public void beginRecovery() {
         if (!ballot.isRecovering()) {
@@ -227,15 +223,16 @@ public final class RaftCore {
 
     /** There is a new connection to a member. Without a leader that hastens an election, unless one is under way. */
     public void connected(long member) {
+        if (role instanceof Candidate candidate) {
+            candidate.pollOf(false).ifPresent(election -> election.reconnected(member));
+        }
         if (role instanceof Leader leader) {
             leader.connected(member);
-        } else if (role instanceof Candidate candidate && !candidate.isPreVote()) {
+        } else if (role instanceof Candidate candidate && !candidate.poll().isPreVote()) {
             if (log.configuration().isVoter(member)) {
-                askForVote(member, candidate.purpose());
+                askForVote(member, candidate.poll().purpose());
             }
-        } else if (role.leader() == Ballot.NOBODY
-                && nowNanos - hastyUntilNanos >= 0
-                && nowNanos - termBeganNanos >= NEXT_CANDIDATE_NANOS) {
+        } else if (role.leader() == Ballot.NOBODY && timing.mayHasten(nowNanos)) {
             standSoon(Ballot.NOBODY);
         }
     }
@@ -249,26 +246,32 @@ public final class RaftCore {
         }
     }
 
-    /** The members whose disks are known to be lost. An election that needs every voter does not wait for them. */
-    public void setLostDisks(Set<Long> members) {
-        lostDisks = Set.copyOf(members);
+    /**
+     * The operator has given up the disks of these members, with any entry that only they have. Elections and
+     * recoveries that need every voter do not wait for them. The caller says so before the first message, and passes on
+     * none of theirs.
+     */
+    public void giveUp(Set<Long> members) {
+        givenUp = Set.copyOf(members);
     }
 
     private void standSoon(long dead) {
-        hastyUntilNanos = nowNanos + options.electionTimeoutNanos();
+        timing.hasten(nowNanos);
         List<Long> candidates = log.configuration().voters().stream()
                 .filter(voter -> voter != dead)
                 .toList();
-        int place = candidates.indexOf(self);
-        if (place >= 0) {
-            int rank = Math.floorMod(place - options.candidateOffset(), candidates.size());
-            role = new Follower(Ballot.NOBODY, FIRST_CANDIDATE_NANOS + rank * NEXT_CANDIDATE_NANOS, nowNanos);
+        if (candidates.contains(self)) {
+            role = new Follower(Ballot.NOBODY, timing.turnNanos(candidates, self), nowNanos);
         }
     }
 
     /** What {@link Ready} of this number and all before said is on the disk. */
     public void persisted(long persisted) {
+        boolean waited = waitsForDisk();
         outbox.persisted(persisted);
+        if (waited && !waitsForDisk()) {
+            role.postpone(timing.extensionNanos(nowNanos));
+        }
         settleDoubt();
         if (role instanceof Leader leader) {
             leader.commit();
@@ -283,9 +286,14 @@ public final class RaftCore {
 
     /** Entries that the caller has read from its log; none if it does not have them any more. */
     public void read(LogRead request, List<Entry> entries) {
-        if (role instanceof Leader leader) {
+        if (role instanceof Leader leader && isOfThisTerm(request)) {
             leader.sendRead(request.member(), entries);
         }
+    }
+
+    /** Another leader may have replaced the entries that were read in an earlier term. */
+    private boolean isOfThisTerm(LogRead request) {
+        return request.term() == ballot.term();
     }
 
     /** The caller has sent the snapshot that a member needs, or has failed to. */
@@ -304,7 +312,7 @@ public final class RaftCore {
 
     /** What is to be done, or nothing. The caller does it, and asks again until there is nothing more. */
     public Optional<Ready> ready() {
-        if (nowNanos - role.dueNanos() >= 0) {
+        if (nowNanos - dueNanos() >= 0) {
             timeOut();
         }
         sendDue();
@@ -326,7 +334,7 @@ public final class RaftCore {
     }
 
     boolean mayCampaign() {
-        return !refrains && !ballot.isRecovering();
+        return !refrains;
     }
 
     private void sendDue() {
@@ -426,6 +434,10 @@ public final class RaftCore {
         return wantsCommits;
     }
 
+    boolean isGivenUp(long member) {
+        return givenUp.contains(member);
+    }
+
     long recoveryNonce() {
         return recoveryNonce;
     }
@@ -479,15 +491,21 @@ public final class RaftCore {
                 "the vote in term %d is given a second time",
                 ballot.term());
         if (next.term() > ballot.term()) {
-            termBeganNanos = nowNanos;
+            timing.termBegan(nowNanos);
             outbox.termEnded();
         }
-        ballot = next;
-        outbox.store(ballot);
+        store(next);
     }
 
     void setDoubt(Position doubt) {
-        ballot = ballot.withDoubt(doubt);
+        store(ballot.withDoubt(doubt));
+    }
+
+    private void store(Ballot next) {
+        if (outbox.isBallotDurable()) {
+            timing.writeBegan(nowNanos);
+        }
+        ballot = next;
         outbox.store(ballot);
     }
 
@@ -500,10 +518,10 @@ public final class RaftCore {
             setBallot(ballot.with(term, Ballot.NOBODY));
         }
         if (leader != Ballot.NOBODY) {
-            hastyUntilNanos = nowNanos;
+            timing.leaderFound(nowNanos);
             reads.leaderChanged();
         }
-        Follower follower = new Follower(leader, electionDelayNanos(), nowNanos);
+        Follower follower = new Follower(leader, timing.nextWaitNanos(nowNanos), nowNanos);
         role = follower;
         return follower;
     }
@@ -514,19 +532,19 @@ public final class RaftCore {
         if (purpose != Purpose.PRE_VOTE) {
             setBallot(ballot.with(ballot.term() + 1, self));
         }
-        Candidate candidate = new Candidate(purpose, nowNanos + electionDelayNanos());
-        role = candidate;
+        Poll poll = new Poll(purpose, ballot.isRecovering(), givenUp);
+        role = new Candidate(poll, role, nowNanos + timing.nextWaitNanos(nowNanos));
         for (long voter : log.configuration().voters()) {
             if (voter != self) {
                 askForVote(voter, purpose);
             }
         }
         if (ballot.vouchesFor(log.last())) {
-            candidate.voted(self, true);
+            poll.voted(self, true);
         } else {
-            candidate.abstained(self);
+            poll.abstained(self);
         }
-        count(candidate);
+        count(poll);
     }
 
     private void askForVote(long voter, Purpose purpose) {
@@ -534,27 +552,28 @@ public final class RaftCore {
         send(new VoteRequest(self, voter, ballot.term(), log.last(), purpose));
     }
 
-    void count(Candidate candidate) {
-        if (candidate.hasWon(log.configuration(), lostDisks)) {
-            if (candidate.isPreVote()) {
+    void count(Poll poll) {
+        Configuration members = log.configuration();
+        if (poll.isWon(members)) {
+            if (poll.isPreVote()) {
                 stand(Purpose.ELECTION);
             } else {
-                check(ballot.vote() == self, "a member wins term %d without its own vote", ballot.term());
-                role = new Leader(this, options, log, promises, self, ballot.term());
-                reads.leaderChanged();
+                lead();
             }
-        } else if (candidate.hasLost(log.configuration())) {
+        } else if (poll.isLost(members)) {
             follow(ballot.term(), Ballot.NOBODY);
         } else {
-            candidate
-                    .learnersToAsk(log.configuration(), lostDisks)
-                    .forEach(learner -> askForVote(learner, candidate.purpose()));
+            poll.learnersToAsk(members).forEach(learner -> askForVote(learner, poll.purpose()));
         }
     }
 
-    private long electionDelayNanos() {
-        return hastyUntilNanos - nowNanos > 0
-                ? FIRST_CANDIDATE_NANOS + random.nextLong(NEXT_CANDIDATE_NANOS)
-                : options.electionTimeoutNanos() + random.nextLong(options.electionTimeoutNanos());
+    private void lead() {
+        check(ballot.vote() == self, "a member wins term %d without its own vote", ballot.term());
+        if (ballot.isRecovering()) {
+            // Every voter has agreed, so none has a longer log, or counts a vote that this member has forgotten.
+            setDoubt(Position.ZERO);
+        }
+        role = new Leader(this, options, log, promises, self, ballot.term());
+        reads.leaderChanged();
     }
 }

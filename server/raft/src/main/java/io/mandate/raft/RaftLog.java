@@ -31,6 +31,10 @@ final class RaftLog {
     private long committedIndex;
     private long durableIndex;
     private long handedIndex;
+
+    /** An entry that was known to be committed before the member's start. */
+    private long recalledIndex;
+
     private final Deque<Write> writes = new ArrayDeque<>();
 
     /** Creates the log with the entries after a snapshot, which are durable. */
@@ -192,18 +196,27 @@ final class RaftLog {
      * it.
      */
     boolean matches(Position previous) {
-        if (previous.index() > lastIndex) {
+        return has(previous);
+    }
+
+    /** Takes an entry that was known to be committed before a restart, if the log still has it. */
+    void recallCommitted(Position committed) {
+        if (has(committed)) {
+            recalledIndex = committed.index();
+        }
+    }
+
+    /** The last entry that no leader may replace. */
+    Position lastCommitted() {
+        return position(Math.max(committedIndex, recalledIndex));
+    }
+
+    /** Whether a log with this entry must lack a committed entry of this log. Terms never fall within a log. */
+    boolean isContradictedBy(Position other) {
+        if (other.index() > Math.max(committedIndex, recalledIndex)) {
             return false;
         }
-        if (previous.index() < start.index()) {
-            return true; // committed, so the leader has the same
-        }
-        boolean equal = terms.termAt(previous.index()) == previous.term();
-        if (!equal && previous.index() <= committedIndex) {
-            throw new AssertionError("the leader has another entry at " + previous + " than the committed one, "
-                    + position(previous.index()));
-        }
-        return equal;
+        return other.index() < start.index() ? other.term() > start.term() : !other.equals(position(other.index()));
     }
 
     /** Whether the log has an entry, or had it before its start. */

@@ -48,12 +48,17 @@ public record Ready(
      */
     public record ReadsReady(long ticket, long index, long leaderTerm) {}
 
-    /** Entries to read for a member, from {@code firstIndex} on, up to {@code bytesMax} but at least one. */
-    public record LogRead(long member, long firstIndex, int bytesMax) {}
+    /**
+     * Entries to read for a member, from {@code firstIndex} on, up to {@code bytesMax} but at least one.
+     *
+     * @param term the Raft term of the leader that asks
+     */
+    public record LogRead(long member, long term, long firstIndex, int bytesMax) {}
 
     /**
      * A member needs a snapshot, with which it gets a {@link Message.SnapshotReceived} of the leader's Raft term. The
-     * caller tells {@link RaftCore#snapshotSent} when it is sent.
+     * caller tells {@link RaftCore#snapshotSent} when it is sent. A transfer to that member that is still under way,
+     * also from an earlier term, serves this request too.
      */
     public record SnapshotRequest(long member, long term) {}
 

@@ -16,6 +16,7 @@ import io.mandate.raft.Message.SnapshotReceived;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteRequest.Purpose;
 import io.mandate.raft.Message.VoteResponse;
+import java.util.function.Consumer;
 
 /** What a member does with each message of another one. {@link RaftCore} has its state, and the transitions. */
 final class Receiver implements Message.Handler {
@@ -44,7 +45,7 @@ final class Receiver implements Message.Handler {
             promises.tell(message.from());
         }
         if (message.term() < core.term()) {
-            refuse(message);
+            receiveLate(message);
             return;
         }
         if (message.term() > core.term()) {
@@ -61,8 +62,8 @@ final class Receiver implements Message.Handler {
                 || (core.role() instanceof Follower follower && follower.hears(electionTimeoutNanos, core.nowNanos()));
     }
 
-    /** Answers a message of an earlier term, so that its sender learns of the present one (§3.3). */
-    private void refuse(Message message) {
+    /** Refuses a request of an earlier term, so that its sender learns of the present one (§3.3). */
+    private void receiveLate(Message message) {
         if (message instanceof VoteRequest request) {
             boolean preVote = request.purpose() == Purpose.PRE_VOTE;
             core.send(new VoteResponse(self, request.from(), core.term(), preVote, false));
@@ -70,6 +71,12 @@ final class Receiver implements Message.Handler {
             long round = ReadRounds.confirmedBy(request);
             core.send(new AppendRejection(
                     self, request.from(), core.term(), request.previous().index(), log.last(), round));
+        } else if (message instanceof SnapshotReceived received && !(core.role() instanceof Leader)) {
+            // It has only committed entries, which hold in every term. The leader's next probe finds them.
+            install(received.from(), received.snapshot());
+            if (core.role() instanceof Candidate) {
+                core.follow(core.term(), Ballot.NOBODY);
+            }
         }
     }
 
@@ -82,9 +89,10 @@ final class Receiver implements Message.Handler {
     public void onVoteRequest(VoteRequest request) {
         boolean preVote = request.purpose() == Purpose.PRE_VOTE;
         promises.note(request.from(), request.term(), Position.ZERO);
-        // A member that is recovering does not campaign, so its longer log must not keep the others from winning.
-        Position own = core.ballot().isRecovering() ? log.position(log.committedIndex()) : log.last();
-        boolean upToDate = request.last().isUpToDateWith(own);
+        if (preVote && core.isWritingVote()) {
+            return; // the answer would arrive with the vote that decides the present term, and begin another one
+        }
+        boolean upToDate = request.last().isUpToDateWith(logToDefend());
         // Nothing was committed by a learner's answers, and it cannot campaign with its longer log. So it abstains.
         boolean granted = (upToDate || log.configuration().learners().contains(self))
                 && (preVote ? !hearsLeader() : core.ballot().allows(request.from()));
@@ -106,26 +114,33 @@ final class Receiver implements Message.Handler {
                         : new VoteResponse(self, request.from(), core.term(), preVote, granted));
     }
 
+    /** A member that is recovering may have the only copy of an entry too. */
+    private Position logToDefend() {
+        return log.last();
+    }
+
     @Override
     public void onVoteResponse(VoteResponse response) {
         promises.note(response.from(), response.term(), Position.ZERO);
-        if (core.role() instanceof Candidate candidate && candidate.isPreVote() == response.preVote()) {
-            candidate.voted(response.from(), response.granted());
-            core.count(candidate);
-        }
+        count(response.preVote(), poll -> poll.voted(response.from(), response.granted()));
     }
 
     @Override
     public void onAbstention(Abstention abstention) {
-        if (core.role() instanceof Candidate candidate && candidate.isPreVote() == abstention.preVote()) {
-            candidate.abstained(abstention.from());
-            core.count(candidate);
+        count(abstention.preVote(), poll -> poll.abstained(abstention.from()));
+    }
+
+    private void count(boolean preVote, Consumer<Poll> answer) {
+        if (core.role() instanceof Candidate candidate) {
+            candidate.pollOf(preVote).ifPresent(answer.andThen(core::count));
         }
     }
 
     @Override
     public void onAppendRequest(AppendRequest request) {
         Follower follower = followed(request.from());
+        requireCommittedKept(request.from(), request.previous());
+        request.entries().forEach(entry -> requireCommittedKept(request.from(), entry.position()));
         boolean newRound = follower.joins(request.round());
         if (!log.matches(request.previous())) {
             core.send(new AppendRejection(
@@ -137,16 +152,24 @@ final class Receiver implements Message.Handler {
                     mayBeCounted() ? request.round() : ReadRounds.NONE));
             return;
         }
+        // A repeated probe is the leader's heartbeat, so its answer must not wait for a slow disk.
+        boolean bringsNothing = request.entries().stream().allMatch(entry -> log.has(entry.position()));
         log.merge(request.entries());
         long lastIndex = request.lastIndex();
         follower.verified(lastIndex);
         log.commit(request.committedInBoth());
         boolean durable = log.isDurable(lastIndex);
-        if (durable || request.entries().isEmpty() || newRound) {
+        if (durable || bringsNothing || newRound) {
             core.send(response(request, Math.min(lastIndex, log.durableIndex())));
         }
         if (!durable && !request.entries().isEmpty()) {
             core.sendWhenDurable(response(request, lastIndex));
+        }
+    }
+
+    private void requireCommittedKept(long leader, Position ofLeader) {
+        if (log.isContradictedBy(ofLeader)) {
+            throw new ForgottenCommitError(leader, ofLeader, log.lastCommitted());
         }
     }
 
@@ -190,14 +213,18 @@ final class Receiver implements Message.Handler {
     @Override
     public void onSnapshotReceived(SnapshotReceived received) {
         Follower follower = followed(received.from());
-        Snapshot snapshot = received.snapshot();
-        long lastIndex = snapshot.last().index();
+        install(received.from(), received.snapshot());
+        long lastIndex = received.snapshot().last().index();
+        follower.verified(lastIndex);
+        core.sendWhenDurable(response(received.from(), lastIndex, lastIndex, ReadRounds.NONE));
+    }
+
+    private void install(long sender, Snapshot snapshot) {
+        requireCommittedKept(sender, snapshot.last());
         if (!log.has(snapshot.last())) {
             core.restore(snapshot);
         }
-        log.commit(lastIndex);
-        follower.verified(lastIndex);
-        core.sendWhenDurable(response(received.from(), lastIndex, lastIndex, ReadRounds.NONE));
+        log.commit(snapshot.last().index());
     }
 
     @Override
@@ -225,6 +252,7 @@ final class Receiver implements Message.Handler {
     public void onCandidacyRequest(CandidacyRequest request) {
         if (core.role().leader() == request.from()
                 && core.mayCampaign()
+                && mayBeCounted()
                 && log.configuration().isVoter(self)) {
             core.stand(Purpose.TRANSFER);
         }

@@ -3,6 +3,7 @@ package io.mandate.raft;
 import io.mandate.raft.Message.RecoveryRequest;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongPredicate;
 
 /**
  * A leader's part in the recovery of members whose disks have gone back in time.
@@ -23,7 +24,7 @@ final class Recoveries {
     private final RaftLog log;
     private final ReadRounds rounds;
     private final Map<Long, Progress> others;
-    private final long self;
+    private final LongPredicate isAwaited;
     private final long firstIndex;
     private final Map<Long, Recovery> recoveries = new HashMap<>();
 
@@ -31,13 +32,14 @@ final class Recoveries {
      * Creates the recoveries of a term.
      *
      * @param others the leader's own map of the other members
+     * @param isAwaited false for the leader, and for members that the operator has given up
      * @param firstIndex the index of the term's first entry
      */
-    Recoveries(RaftLog log, ReadRounds rounds, Map<Long, Progress> others, long self, long firstIndex) {
+    Recoveries(RaftLog log, ReadRounds rounds, Map<Long, Progress> others, LongPredicate isAwaited, long firstIndex) {
         this.log = log;
         this.rounds = rounds;
         this.others = others;
-        this.self = self;
+        this.isAwaited = isAwaited;
         this.firstIndex = firstIndex;
     }
 
@@ -52,7 +54,7 @@ final class Recoveries {
     }
 
     private boolean haveAllFollowedIn(long round) {
-        return log.candidates().allMatch(member -> member == self || hasFollowedIn(member, round));
+        return log.candidates().allMatch(member -> !isAwaited.test(member) || hasFollowedIn(member, round));
     }
 
     /** With an entry of this term it also refuses each candidate that an earlier leader's change has made a voter. */

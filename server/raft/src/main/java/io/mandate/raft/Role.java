@@ -7,4 +7,7 @@ sealed interface Role permits Follower, Candidate, Leader {
 
     /** When something is due; the caller then calls {@link RaftCore#ready}. */
     long dueNanos();
+
+    /** Gives an election more time, because this member's disk has held it up for so long. */
+    default void postpone(long nanos) {}
 }

@@ -131,6 +131,7 @@ class RaftCoreTest {
         voter.receive(heartbeat(2, 1, 1, 0));
         voter.advanceTo(SECOND / 2);
         voter.receive(new VoteRequest(3, 1, 2, Position.ZERO, Purpose.TRANSFER));
+        turn(voter);
         long dueNanos = voter.dueNanos();
         voter.connected(2);
         assertThat(voter.dueNanos()).isEqualTo(dueNanos);
@@ -319,6 +320,119 @@ class RaftCoreTest {
 
         leader.receive(new AppendResponse(3, 1, 3, 2, 2, 0, false));
         assertThat(leader.status().committedIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void membersThatAreRecoveringKeepTheirLeaderOnlyWhileAllVotersAnswer() {
+        RaftCore leader = leader();
+        for (int beat = 0; beat < 50; beat++) {
+            leader.advanceTo(leader.dueNanos());
+            leader.receive(recovering(7, 0, 0));
+            leader.receive(new RecoveryRequest(8, new AppendResponse(3, 1, 3, 0, 0, 0, false)));
+            turn(leader);
+        }
+        assertThat(leader.leader()).isEqualTo(1);
+        for (int beat = 0; beat < 12; beat++) {
+            leader.advanceTo(leader.dueNanos());
+            leader.receive(recovering(7, 0, 0));
+            turn(leader);
+        }
+        assertThat(leader.leader()).isEqualTo(Ballot.NOBODY);
+    }
+
+    /** Member 1 in term 2, with two entries of that term of which it keeps none in memory. */
+    private static RaftCore withEntries(Ballot ballot) {
+        return new RaftCore(
+                RaftOptions.of(SECOND, SECOND / 10, 0).within(2, 1 << 20),
+                1,
+                ballot,
+                Snapshot.initial(Configuration.ofVoters(1, 2, 3)),
+                List.of(new Entry(1, 2, new Text("first")), new Entry(2, 2, new Text("second"))),
+                new SplittableRandom(1),
+                0);
+    }
+
+    private static void elect(RaftCore core, long... voters) {
+        core.advanceTo(core.dueNanos());
+        turn(core);
+        for (boolean preVote : new boolean[] {true, false}) {
+            long term = core.term();
+            for (long voter : voters) {
+                core.receive(new VoteResponse(voter, 1, term, preVote, true));
+            }
+            turn(core);
+        }
+    }
+
+    @Test
+    void aMemberThatIsRecoveringRefusesACandidateThatLacksItsEntries() {
+        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY, Ballot.UNBOUNDED));
+        member.receive(new VoteRequest(3, 1, 3, new Position(1, 2), Purpose.ELECTION));
+        assertThat(sent(member)).contains(new VoteResponse(1, 3, 3, false, false));
+    }
+
+    @Test
+    void aMemberThatIsRecoveringIsElectedByAllVotersOnlyAndCountsFromThenOn() {
+        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY, Ballot.UNBOUNDED));
+        elect(member, 2);
+        assertThat(member.ballot()).isEqualTo(new Ballot(2, Ballot.NOBODY, Ballot.UNBOUNDED));
+        elect(member, 2, 3);
+        assertThat(member.leader()).isEqualTo(1);
+        assertThat(member.ballot()).isEqualTo(new Ballot(3, 1));
+    }
+
+    @Test
+    void aMemberThatHasRestartedDuringAnElectionCannotAbstainInIt() {
+        RaftCore candidate = successor();
+        candidate.receive(new Message.Abstention(1, 3, 2, false));
+        candidate.connected(2);
+        candidate.receive(new Message.Abstention(2, 3, 2, false));
+        assertThat(candidate.leader()).isEqualTo(Ballot.NOBODY);
+    }
+
+    @Test
+    void aLeaderThatLacksACommittedEntryEndsTheMemberBeforeItsLogChanges() {
+        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY));
+        member.recallAcknowledgedByAll(new Position(2, 2));
+        List<Entry> other = List.of(new Entry(2, 3, TermStart.INSTANCE));
+        assertThatThrownBy(() -> member.receive(new AppendRequest(2, 1, 3, new Position(1, 2), other, 0, 0)))
+                .isInstanceOf(ForgottenCommitError.class)
+                .hasMessageContainingAll("has entry 2/3", "up to 2/2");
+        assertThat(member.last()).isEqualTo(new Position(2, 2));
+    }
+
+    private static Ready.LogRead readForMemberTwo(RaftCore leader) {
+        leader.receive(new AppendRejection(2, 1, leader.term(), leader.last().index() - 1, Position.ZERO, 0));
+        return turn(leader).stream()
+                .flatMap(ready -> ready.logReads().stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void entriesThatWereReadInAnEarlierTermAreNotSent() {
+        RaftCore core = withEntries(new Ballot(2, Ballot.NOBODY));
+        elect(core, 3);
+        Ready.LogRead earlier = readForMemberTwo(core);
+        List<Entry> replaced = List.of(new Entry(1, 2, new Text("first")), new Entry(2, 2, new Text("second")));
+        core.receive(new AppendRequest(3, 1, 4, new Position(1, 2), List.of(new Entry(2, 4, new Text("new"))), 2, 0));
+        turn(core);
+        elect(core, 3);
+        Ready.LogRead present = readForMemberTwo(core);
+
+        core.read(earlier, replaced);
+        assertThat(sent(core)).doesNotHaveAnyElementsOfTypes(AppendRequest.class);
+        core.read(present, replaced.subList(0, 1));
+        assertThat(sent(core)).hasAtLeastOneElementOfType(AppendRequest.class);
+    }
+
+    @Test
+    void aSnapshotThatHasOutlastedItsTermIsInstalled() {
+        RaftCore member = member(2, 5);
+        Snapshot snapshot = new Snapshot(new Position(40, 3), Configuration.ofVoters(1, 2, 3));
+        member.receive(new Message.SnapshotReceived(1, 2, 3, snapshot));
+        assertThat(turn(member)).map(Ready::restored).containsExactly(Optional.of(snapshot));
+        assertThat(member.leader()).isEqualTo(Ballot.NOBODY);
     }
 
     private static void assertTheReadWaitsForAnAnswer(RaftCore leader) {

@@ -56,9 +56,12 @@ class RaftLogTest {
         RaftLog log = log(MEMORY_BYTES, 1, 1, 2);
         log.commit(2);
         assertThatThrownBy(() -> log.merge(entries(2, 3))).isInstanceOf(AssertionError.class);
-        assertThatThrownBy(() -> log.matches(new Position(2, 9)))
-                .isInstanceOf(AssertionError.class)
-                .hasMessageContaining("2/9");
+        assertThat(log.isContradictedBy(new Position(2, 9))).isTrue();
+        assertThat(log.isContradictedBy(new Position(3, 9))).isFalse();
+        log.compact(2);
+        assertThat(log.isContradictedBy(new Position(1, 1))).isFalse();
+        assertThat(log.isContradictedBy(new Position(1, 2))).isTrue();
+        assertThat(log.isContradictedBy(new Position(2, 2))).isTrue();
         assertThatThrownBy(() -> log.commit(4)).isInstanceOf(AssertionError.class);
     }
 

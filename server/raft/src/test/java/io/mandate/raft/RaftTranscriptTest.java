@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * N dies, starts           its process ends, with everything that was not written; it begins again
  * N loses its log          while it is dead, as if its disk was replaced by an old copy
  * N loses its last entry   while it is dead, by a power failure or by damage
- * N knows ... of M         that the disk of M is lost
+ * N gives up M             the operator says that the disk of M is lost
  * N is cut off, is back    it neither receives nor reaches anybody, or does again
  * N adds M, removes M      a voter, on the leader
  * N hands over to M        the leadership
@@ -90,7 +90,7 @@ class RaftTranscriptTest {
                             member.loseLastEntry();
                         }
                     }
-                    case "knows" -> member.act(core -> core.setLostDisks(Set.of(Long.parseLong(last))));
+                    case "gives" -> member.act(core -> core.giveUp(Set.of(Long.parseLong(last))));
                     case "is" -> member.cutOff(last.equals("off"));
                     case "adds" ->
                         member.act(

@@ -5,6 +5,8 @@ import io.mandate.raft.Configuration;
 import io.mandate.raft.Message;
 import io.mandate.raft.Position;
 import io.mandate.raft.RaftCore;
+import io.mandate.server.raft.Members;
+import io.mandate.server.raft.leader.Electorate;
 import io.mandate.server.raft.transport.PeerNetwork;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +44,7 @@ public final class GroupCore {
     /** Whether the latest ballot says that this member may have lost something. */
     private boolean inDoubt;
 
+    private Set<Long> givenUp = Set.of();
     private boolean withdrawn;
     private volatile boolean awaitsFounders;
 
@@ -61,6 +65,7 @@ public final class GroupCore {
                     restored.last(),
                     ballot.isRecovering() ? "anything" : ballot.doubt());
         }
+        restored.giveUp(givenUp);
         core = restored;
     }
 
@@ -89,9 +94,9 @@ public final class GroupCore {
         get().beginRecovery();
     }
 
-    /** See {@link RaftCore#setLostDisks}. */
-    public void setLostDisks(Set<Long> members) {
-        get().setLostDisks(members);
+    /** See {@link RaftCore#giveUp}. Is called before the group starts. */
+    public void giveUp(Set<Long> members) {
+        givenUp = Set.copyOf(members);
     }
 
     /** Another member says that its disk has gone back in time. */
@@ -100,10 +105,11 @@ public final class GroupCore {
         Long logged = recoveries.put(request.from(), request.nonce());
         if (logged == null || logged != request.nonce()) {
             LOG.warn(
-                    "member-went-back group={} member={} effect=\"it has lost what it acknowledged, and does not count"
-                            + " until all voters have answered\"",
+                    "member-went-back group={} member={} absent={} effect=\"it has lost what it acknowledged, and does"
+                            + " not count until it has caught up, and each absent voter is back or removed\"",
                     group,
-                    Long.toHexString(request.from()));
+                    Long.toHexString(request.from()),
+                    electorate().awaited().keySet());
         }
     }
 
@@ -182,15 +188,20 @@ public final class GroupCore {
         return get().acknowledgedByAll();
     }
 
-    int voters() {
-        return configuration().voters().size();
-    }
-
-    /** The voters that are connected, including this member. */
-    int connectedVoters() {
-        return (int) configuration().voters().stream()
-                .filter(voter -> voter == self || network.isConnected(voter))
-                .count();
+    /** Who could elect a leader now. */
+    Electorate electorate() {
+        Configuration configuration = configuration();
+        Map<Long, String> urls = Members.of(configuration).peerUrls();
+        Map<String, String> awaited = new TreeMap<>();
+        int connected = 0;
+        for (long member : configuration.unanimity()) {
+            if (member == self || network.isConnected(member)) {
+                connected += configuration.isVoter(member) ? 1 : 0;
+            } else if (!givenUp.contains(member)) {
+                awaited.put(Long.toHexString(member), urls.getOrDefault(member, "its peer URL"));
+            }
+        }
+        return new Electorate(configuration.voters().size(), connected, awaited, inDoubt);
     }
 
     /** Whether a member has all of the log but the latest entries, as far as this leader knows. */

@@ -5,6 +5,7 @@ import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
+import io.mandate.raft.ForgottenCommitError;
 import io.mandate.raft.Message;
 import io.mandate.raft.RaftCore;
 import io.mandate.raft.RaftOptions;
@@ -18,6 +19,7 @@ import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.codec.PeerMessages;
+import io.mandate.server.raft.identity.NewerDisk;
 import io.mandate.server.raft.leader.KnownLeader;
 import io.mandate.server.raft.leader.LeaderCalls;
 import io.mandate.server.raft.leader.NoLeaderWarning;
@@ -73,8 +75,7 @@ public final class RaftGroup {
         this.core = new GroupCore(context);
         this.leader = new KnownLeader(context.self());
         this.leaderCalls = new LeaderCalls(context.network(), number, leader, settings);
-        this.noLeaderWarning = new NoLeaderWarning(
-                number, leader, core::voters, core::connectedVoters, settings.electionTimeoutMillis());
+        this.noLeaderWarning = new NoLeaderWarning(number, leader, core::electorate, settings.electionTimeoutMillis());
         this.announcer = new LeaderAnnouncer(context, leader, machine);
         this.transfer = new LeaderTransfer(context, core, leader);
         this.queue = new ProposalQueue(settings, context.memory(), loop::nanoTime);
@@ -168,7 +169,12 @@ public final class RaftGroup {
     public void receive(Message message, long nowNanos) {
         RaftCore raft = core.get();
         raft.advanceTo(nowNanos);
-        raft.receive(message);
+        try {
+            raft.receive(message);
+        } catch (ForgottenCommitError forgotten) {
+            throw NewerDisk.mark(
+                    context.options().dataDirectory(), "in group " + number() + ", " + forgotten.getMessage());
+        }
         if (message instanceof Message.RecoveryRequest request) {
             core.recoveryRequested(request);
         }
@@ -231,6 +237,7 @@ public final class RaftGroup {
     public void persisted(Ready ready) {
         RaftCore raft = core.get();
         if (ready.needsDisk()) {
+            raft.advanceTo(context.loop().nanoTime());
             raft.persisted(ready.number());
         }
         ready.restored().ifPresent(applier::install);

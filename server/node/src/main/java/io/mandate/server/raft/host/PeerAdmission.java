@@ -9,6 +9,7 @@ import io.mandate.server.raft.transport.PeerRules;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ final class PeerAdmission implements PeerRules {
 
     /** Null until {@link #consult} is called. */
     private volatile @Nullable PeerDirectory directory;
+
+    private volatile Set<Long> givenUp = Set.of();
 
     /** @param flags the options as the operator has given them */
     PeerAdmission(Identity identity, RestoredFounders founders, ReplicaOptions flags) {
@@ -34,6 +37,11 @@ final class PeerAdmission implements PeerRules {
      */
     void consult(PeerDirectory peers) {
         directory = peers;
+    }
+
+    /** Refuses these members: the others may have elected a leader that lacks entries which these have applied. */
+    void giveUp(Set<Long> members) {
+        givenUp = Set.copyOf(members);
     }
 
     private PeerDirectory directory() {
@@ -56,6 +64,10 @@ final class PeerAdmission implements PeerRules {
             return identity.disks()
                     .rejectionOf(other, false)
                     .or(() -> Optional.of("member " + member + " was removed from the cluster"));
+        }
+        if (givenUp.contains(id)) {
+            return Optional.of("member " + member + " was given up with --give-up-members: start that node with an"
+                    + " empty --data-dir and --initial-cluster-state existing");
         }
         long self = identity.options().memberId();
         if (id == self || !members.mayConnect(id)) {

@@ -31,6 +31,7 @@ import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -203,6 +204,14 @@ public final class RaftDriver {
     /** Is completed with the reason when another node says that no group has this one any more. */
     CompletableFuture<String> removal() {
         return changes.removal();
+    }
+
+    /**
+     * Tells the groups, before they {@link #start}, whose disks the operator has given up. The caller keeps those
+     * members from connecting.
+     */
+    public void giveUp(Set<Long> members) {
+        groups.forEach(group -> group.core().giveUp(members));
     }
 
     /** As {@link #start(SegmentLog, Configuration, Duration)}, without waiting for founders. */

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -82,6 +83,7 @@ public final class RaftHost implements AutoCloseable {
 
     private final Identity identity;
     private final RestoredFounders founders;
+    private final PeerAdmission admission;
     private final RelievedEventLoop loop;
     private final LoopWatchdog watchdog;
     private final PeerTransport transport;
@@ -137,7 +139,7 @@ public final class RaftHost implements AutoCloseable {
         this.options = identity.options();
         this.loop = new RelievedEventLoop();
         this.founders = new RestoredFounders(identity);
-        PeerAdmission admission = new PeerAdmission(identity, founders, given);
+        this.admission = new PeerAdmission(identity, founders, given);
         this.transport = new PeerTransport(
                 identity.hello(versions, given.peerUrl(given.ownAddress())),
                 options.others(),
@@ -269,6 +271,27 @@ public final class RaftHost implements AutoCloseable {
 
     public TransportMeters transportMeters() {
         return transport.meters();
+    }
+
+    /**
+     * Gives up the disks of other members, before the start: no election waits for them, and they cannot connect.
+     *
+     * @throws IdentityException if this node is one of them
+     */
+    public void giveUp(Set<Long> members) {
+        if (members.contains(options.memberId())) {
+            throw new IdentityException("--give-up-members names " + Long.toHexString(options.memberId())
+                    + ", whose data directory is " + options.dataDirectory() + ". If no member has run with that flag"
+                    + " yet, remove it. Otherwise start this node with an empty --data-dir and --initial-cluster-state"
+                    + " existing");
+        }
+        if (!members.isEmpty()) {
+            LOG.warn(
+                    "members-given-up members={} effect=\"they are refused, and a write that only they have is lost\"",
+                    members.stream().map(Long::toHexString).sorted().toList());
+        }
+        admission.giveUp(members);
+        driver.giveUp(members);
     }
 
     /** As {@link #start(Duration)}, without waiting for founders. */

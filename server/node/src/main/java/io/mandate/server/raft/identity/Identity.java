@@ -165,6 +165,7 @@ public final class Identity implements AutoCloseable {
                     : options;
             return new Identity(place, incarnation, true, !options.joinExisting(), lockFile);
         }
+        NewerDisk.requireUnmarked(directory);
         DirectoryFormat.require(directory, found);
         IdentityFile.requireNode(directory, options.node(), found);
         IdentityFile.requireGroups(directory, options.settings().groups(), found);
@@ -318,6 +319,7 @@ public final class Identity implements AutoCloseable {
                 // The marks are about what was here before, and must not stay beside the new identity.
                 deleteMark(RefusedDisk.FILE);
                 deleteMark(UntrustedDisk.FILE);
+                deleteMark(NewerDisk.FILE);
                 disks.create();
                 store();
                 initialized = true;

@@ -4,13 +4,13 @@ import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 
 import io.mandate.server.meter.Quoted;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once that a group has had no leader for longer than an election takes, with the likely cause, and reports when
- * it has one again. Thread-safe.
+ * Warns that a group has had no leader for longer than an election takes, once for each cause, and reports when it has
+ * one again. Thread-safe.
  */
 public final class NoLeaderWarning {
     private static final Logger LOG = LoggerFactory.getLogger(NoLeaderWarning.class);
@@ -23,25 +23,23 @@ public final class NoLeaderWarning {
 
     private final int group;
     private final KnownLeader leadership;
-    private final IntSupplier members;
-    private final IntSupplier connected;
+    private final Supplier<Electorate> electorate;
     private final long afterNanos;
     private boolean leaderless;
-    private boolean warned;
     private long sinceNanos;
 
-    /**
-     * Creates the warning of a group.
-     *
-     * @param members the number of members that vote, including this one
-     * @param connected the number of those that are connected now, including this one
-     */
+    /** When the cause was last looked for. */
+    private long lookedNanos;
+
+    /** The cause in the latest warning; empty if there was none since the last leader. */
+    private String warned = "";
+
+    /** Creates the warning of a group. */
     public NoLeaderWarning(
-            int group, KnownLeader leadership, IntSupplier members, IntSupplier connected, long electionTimeoutMillis) {
+            int group, KnownLeader leadership, Supplier<Electorate> electorate, long electionTimeoutMillis) {
         this.group = group;
         this.leadership = leadership;
-        this.members = members;
-        this.connected = connected;
+        this.electorate = electorate;
         this.afterNanos = Math.max(
                 AFTER_NANOS_MIN, TimeUnit.MILLISECONDS.toNanos(AFTER_ELECTION_TIMEOUTS * electionTimeoutMillis));
     }
@@ -50,7 +48,7 @@ public final class NoLeaderWarning {
     public synchronized void tick(long nowNanos) {
         long leader = leadership.leader();
         if (leader != NO_LEADER) {
-            if (warned) {
+            if (!warned.isEmpty()) {
                 LOG.info(
                         "leader-again group={} leader={} after-seconds={}",
                         group,
@@ -58,35 +56,32 @@ public final class NoLeaderWarning {
                         seconds(nowNanos));
             }
             leaderless = false;
-            warned = false;
+            warned = "";
         } else if (!leaderless) {
             leaderless = true;
             sinceNanos = nowNanos;
-        } else if (!warned && nowNanos - sinceNanos >= afterNanos) {
-            warned = true;
+            lookedNanos = nowNanos;
+        } else if (nowNanos - lookedNanos >= afterNanos) {
+            lookedNanos = nowNanos;
+            warn(electorate.get(), nowNanos);
+        }
+    }
+
+    private void warn(Electorate voters, long nowNanos) {
+        String cause = voters.whyLeaderless();
+        if (!cause.equals(warned)) {
+            warned = cause;
             LOG.warn(
                     "no-leader group={} for-seconds={} connected={}/{} reason={}",
                     group,
                     seconds(nowNanos),
-                    connected.getAsInt(),
-                    members.getAsInt(),
-                    Quoted.of(reason()));
+                    voters.connected(),
+                    voters.voters(),
+                    Quoted.of(cause));
         }
     }
 
     private long seconds(long nowNanos) {
         return TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos);
-    }
-
-    private String reason() {
-        if (members.getAsInt() == 0) {
-            return "no leader has added this node to the group yet: check the logs of the other members";
-        }
-        int majority = members.getAsInt() / 2 + 1;
-        return connected.getAsInt() < majority
-                ? "a majority is " + majority + " members: start the others, or repair the network between them;"
-                        + " peer-refused or peer-rejected in a log says why a member is not accepted"
-                : "a majority is connected but elects no leader: check the logs of all members for errors, and for a"
-                        + " disk or a machine that stalls for longer than --election-timeout";
     }
 }

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.membership;
 
+import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.MembershipService;
@@ -17,6 +18,7 @@ import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.TransportException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -81,9 +83,6 @@ public final class ChangeCoordinator implements MembershipService {
 
     @Override
     public CompletableFuture<Members> change(MemberRequest request) {
-        if (request.kind() == MemberRequest.Kind.JOIN) {
-            loop.execute(() -> reconciler.joinRequested(request));
-        }
         CompletableFuture<Members> done = new CompletableFuture<>();
         attempt(request, retries.deadlineNanos(), done);
         return done;
@@ -171,23 +170,42 @@ public final class ChangeCoordinator implements MembershipService {
     /** Decides a change on the leader of group 0. */
     private CompletableFuture<Members> decide(MemberRequest request, long deadlineNanos) {
         return probe.runningMembers(ANSWER_MILLIS_MAX).thenCompose(running -> {
-            if (request.kind() == MemberRequest.Kind.JOIN) {
-                requireVacant(request, running);
-            }
-            return decide(request, running, deadlineNanos);
+            CompletableFuture<Void> allowed = displacedBy(request)
+                    .map(member -> requireDispensable(member, running))
+                    .orElseGet(() -> CompletableFuture.completedFuture(null));
+            return allowed.thenCompose(now -> decide(request, running, deadlineNanos));
         });
     }
 
-    /** Two nodes with the same URL are a mistake, which must not cost the running one its place. */
-    private void requireVacant(MemberRequest request, Set<Long> running) {
-        members()
+    /** The member whose place a node asks for with another disk. */
+    private Optional<ClusterMember> displacedBy(MemberRequest request) {
+        return members()
                 .at(request.peerUrl())
-                .filter(member -> !member.disk().equals(request.disk()) && running.contains(member.id()))
-                .ifPresent(member -> {
+                .filter(member -> request.kind() == MemberRequest.Kind.JOIN
+                        && !member.disk().equals(request.disk()));
+    }
+
+    /**
+     * Two nodes with the same URL are a mistake, which must not cost the running one its place. So is a node without
+     * its volume, which may have the only copy of an entry, unless every group has a majority without it. In group 0
+     * the decision itself proves that.
+     */
+    private CompletableFuture<Void> requireDispensable(ClusterMember member, Set<Long> running) {
+        if (running.contains(member.id())) {
+            throw new ReplicationException(
+                    Kind.PEER_URL_EXISTS,
+                    "member " + member + " is running: stop it first, or give this node a peer URL of its own");
+        }
+        return CompletableFuture.allOf(groups.stream()
+                .skip(1)
+                .filter(group -> !member.disk().equals(ClusterMember.NO_DISK))
+                .map(group -> group.replica().readBarrier().exceptionally(failure -> {
                     throw new ReplicationException(
-                            Kind.PEER_URL_EXISTS,
-                            "member " + member + " is running: stop it first, or give this node a peer URL of its own");
-                });
+                            Kind.TIMED_OUT,
+                            "group " + group.number() + " has no majority without member " + member
+                                    + ", whose disk may have the only copy of a write: see no-leader in the logs");
+                }))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private CompletableFuture<Members> decide(MemberRequest request, Set<Long> running, long deadlineNanos) {

@@ -3,7 +3,6 @@ package io.mandate.server.raft.membership;
 import static io.mandate.server.raft.ReplicaStatus.NO_LEADER;
 
 import io.mandate.raft.Configuration;
-import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.PeerMessages;
@@ -34,7 +33,6 @@ public final class GroupReconciler {
     private final List<RaftGroup> groups;
     private final RaftGroup groupZero;
     private final PeerDirectory directory;
-    private final LostDisks lostDisks;
 
     /** The groups whose leaders are being told the members. */
     private final Set<Integer> informing = new HashSet<>();
@@ -54,7 +52,6 @@ public final class GroupReconciler {
         this.groups = groups;
         this.groupZero = groups.get(0);
         this.directory = directory;
-        this.lostDisks = new LostDisks(network, groups);
     }
 
     /** Takes the members that the leader of group 0 tells this node. */
@@ -68,15 +65,9 @@ public final class GroupReconciler {
         }
     }
 
-    /** A node with an empty or damaged disk asks for its place, whether there is a leader to decide that or not. */
-    void joinRequested(MemberRequest join) {
-        lostDisks.joinRequested(join);
-    }
-
     /** Continues. Must be called regularly, once the groups are restored. */
     public void tick() {
         directory.refresh();
-        lostDisks.refresh();
         boolean active = false;
         for (RaftGroup group : groups) {
             if (groupZero.replica().leads() || leadsWithoutDecider(group)) {

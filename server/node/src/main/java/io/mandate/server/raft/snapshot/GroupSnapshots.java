@@ -22,8 +22,10 @@ import io.mandate.server.raft.transport.PeerNetwork;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -87,8 +89,11 @@ public final class GroupSnapshots {
     /** From the request for a healing snapshot until that has been saved, or has failed. */
     private volatile boolean healing;
 
-    /** The transfers under way. No snapshot is saved meanwhile, as that would delay them and shorten the log. */
-    private int sending;
+    /**
+     * The members to which a transfer is under way. No snapshot is saved meanwhile, as that would delay them and
+     * shorten the log.
+     */
+    private final Set<Long> sending = new HashSet<>();
 
     /** The first entry that the log must keep; 0 if nothing has changed since the log was told. */
     private long keepFrom;
@@ -165,7 +170,7 @@ public final class GroupSnapshots {
     /** Counts commands that were applied, and the bytes of their entries; returns whether a snapshot is due. */
     public boolean isDueAfter(long appliedEntries, int appliedCommands, long entryBytes) {
         interval.applied(appliedEntries, appliedCommands, entryBytes);
-        return interval.isOver() && !saving && sending == 0;
+        return interval.isOver() && !saving && sending.isEmpty();
     }
 
     /** Saves a snapshot in the background; the log then begins later. */
@@ -282,14 +287,17 @@ public final class GroupSnapshots {
     /** Sends the snapshot. If that is not possible now, the core asks again with a later heartbeat. */
     public void send(RaftCore core, Ready.SnapshotRequest request) {
         long member = request.member();
+        if (isUnderWay(member)) {
+            return;
+        }
         if (healing || !network.isConnected(member)) {
             loop.execute(() -> core.snapshotSent(member));
             return;
         }
-        sending++;
+        sending.add(member);
         sender.send(member, request.term()).whenComplete((sent, failure) -> {
             loop.execute(() -> {
-                sending--;
+                sending.remove(member);
                 Throwable cause = failure == null ? null : ReplicationException.causeOf(failure);
                 if (cause instanceof DamagedFileException || cause instanceof UncheckedIOException) {
                     snapshotDamaged((RuntimeException) cause);
@@ -301,7 +309,12 @@ public final class GroupSnapshots {
         });
     }
 
-    /** An absent member is tried again with each heartbeat, and that is not worth a line. */
+    /** A transfer outlasts its term. A second one would cancel it, because a member receives one at a time. */
+    private boolean isUnderWay(long member) {
+        return sending.contains(member);
+    }
+
+    /** An absent member is sent another one when it is back, and that is not worth a line. */
     private void logSent(long member, @Nullable Throwable failure) {
         String hex = Long.toHexString(member);
         if (failure == null) {

@@ -2,9 +2,15 @@ package io.mandate.server.raft.host;
 
 import static io.mandate.server.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.raft.Position;
 import io.mandate.server.LoggedLines;
+import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.MemberRequest;
+import io.mandate.server.raft.Members;
+import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.group.GroupCore;
 import io.mandate.server.raft.group.RaftReplica;
 import java.io.IOException;
@@ -12,12 +18,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose disks have lost what they acknowledged. */
 @Tag("integration")
@@ -46,7 +57,7 @@ class ForgetfulMemberTest {
 
     /** Copies the directory of a member that runs, as {@code kill -9} would leave it. */
     private Path imageOf(TestCluster cluster, long member) throws IOException {
-        Path image = directory.resolve("image");
+        Path image = directory.resolve("image-" + member);
         CompletableFuture<Void> resumed = cluster.pause(member);
         try {
             copy(dataOf(member), image);
@@ -152,6 +163,99 @@ class ForgetfulMemberTest {
             cluster.put(1, "k", "counts again");
             assertThat(TestCluster.readWhileLeadersMove(cluster.get(older), "k"))
                     .isEqualTo("acknowledged");
+        }
+    }
+
+    /** The members after {@link #leaveOneCopy}. None of them runs. */
+    private record Roles(long whole, long damaged, long lagging) {}
+
+    /** Only one member keeps the group's last write: another one has lost it in a crash, and the third lags. */
+    private Roles leaveOneCopy(TestCluster cluster, int group) throws IOException {
+        long whole = TestCluster.id(cluster.leader(group));
+        long damaged = TestCluster.id(cluster.follower(group));
+        long lagging = third(whole, damaged);
+        cluster.stop(lagging);
+        cluster.put(0, "earlier", "on two disks");
+        cluster.put(group, "k", "acknowledged");
+        Path crashed = imageOf(cluster, damaged);
+        cluster.stop(damaged);
+        cluster.stop(whole);
+        damage(crashed, "acknowledged");
+        replace(cluster, damaged, crashed);
+        return new Roles(whole, damaged, lagging);
+    }
+
+    /** With two groups, group 0 has a majority without the member, and so could decide to replace it. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aNodeThatStartsWithoutItsVolumeDoesNotCostTheOnlyCopyOfAWrite(int groups) throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, 3, groups, NO_SNAPSHOTS, 300).startAll()) {
+            Roles roles = leaveOneCopy(cluster, groups - 1);
+            List<RaftHost> others =
+                    List.of(cluster.start(roles.damaged(), false), cluster.start(roles.lagging(), false));
+            ReplicaOptions absent = cluster.options(roles.whole(), true);
+            MemberRequest join = MemberRequest.join(absent.peerUrl(absent.ownAddress()), new UUID(47, 47));
+            for (CompletableFuture<Members> answer :
+                    others.stream().map(host -> host.members().change(join)).toList()) {
+                assertThatThrownBy(() -> TestCluster.get(answer)).hasCauseInstanceOf(ReplicationException.class);
+            }
+
+            cluster.start(roles.whole(), false);
+            for (RaftReplica replica : cluster.all(groups - 1)) {
+                assertThat(TestCluster.readWhileLeadersMove(replica, "k")).isEqualTo("acknowledged");
+            }
+        }
+    }
+
+    @Test
+    void membersThatHaveGivenUpAnotherElectALeaderWithoutItAndReplaceIt() throws IOException, ClassNotFoundException {
+        try (TestCluster cluster = new TestCluster(directory, 3, NO_SNAPSHOTS).startAll()) {
+            Roles roles = leaveOneCopy(cluster, 0);
+            cluster.startWithout(roles.damaged(), roles.whole());
+            cluster.startWithout(roles.lagging(), roles.whole());
+            cluster.put(0, "k", "without it");
+
+            try (LoggedLines logged = LoggedLines.of(Class.forName("io.mandate.server.raft.transport.PeerPort"))) {
+                cluster.start(roles.whole(), false);
+                eventually("its refusal", () -> logged.all().stream().anyMatch(line -> line.contains("was given up")));
+            }
+            cluster.stop(roles.whole());
+            cluster.wipe(roles.whole());
+            cluster.start(roles.whole(), true);
+            cluster.awaitVoter(roles.whole(), 0);
+            assertThat(TestCluster.readWhileLeadersMove(cluster.get(roles.whole()), "earlier"))
+                    .isEqualTo("on two disks");
+        }
+    }
+
+    @Test
+    void aMemberWithWritesThatAMajorityOnOlderDisksLacksStopsAndKeepsThem() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, 3, NO_SNAPSHOTS).startAll()) {
+            cluster.put(0, "k", "on all images");
+            cluster.all().forEach(replica -> TestCluster.readWhileLeadersMove(replica, "k"));
+            Map<Long, Path> images = new TreeMap<>(Map.of(1L, imageOf(cluster, 1), 2L, imageOf(cluster, 2)));
+            cluster.put(0, "k", "only copy");
+            long index = cluster.leader().status().appliedIndex();
+            eventually("what all have acknowledged to be known", () -> isAcknowledgedByAll(cluster, 3, index));
+            cluster.put(0, "later", "v");
+            TestCluster.readWhileLeadersMove(cluster.get(3), "later");
+            images.put(3L, imageOf(cluster, 3));
+            MEMBERS.forEach(cluster::stop);
+            for (Map.Entry<Long, Path> image : images.entrySet()) {
+                replace(cluster, image.getKey(), image.getValue());
+            }
+            cluster.start(1, false);
+            cluster.start(2, false);
+            cluster.put(0, "k", "another history");
+
+            assertThat(TestCluster.get(cluster.start(3, false).failure()))
+                    .contains("may have the only copy of acknowledged writes", "--force-new-cluster");
+            cluster.stop(3);
+            assertThatThrownBy(() -> cluster.start(3, false))
+                    .isInstanceOf(IdentityException.class)
+                    .hasMessageContaining("may have the only copy");
+            assertThat(Files.readString(dataOf(3).resolve("log/0000000000000001.log"), StandardCharsets.ISO_8859_1))
+                    .doesNotContain("another history");
         }
     }
 

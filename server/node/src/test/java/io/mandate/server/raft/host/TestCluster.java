@@ -150,6 +150,13 @@ final class TestCluster implements AutoCloseable {
         return start(id, new RaftHost(options, versions));
     }
 
+    /** Starts a member as {@code --give-up-members} does. */
+    RaftHost startWithout(long id, long givenUp) {
+        RaftHost host = new RaftHost(options(id, false));
+        host.giveUp(Set.of(givenUp));
+        return start(id, host);
+    }
+
     /** Starts a member whose first attempt must find damage, as a node does. */
     RaftHost startRepaired(long id) {
         DamagedFileException damage = catchThrowableOfType(DamagedFileException.class, () -> start(id, false));

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.server.LoggedLines;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NoLeaderWarningTest {
     private static final long SELF = 0xa;
@@ -13,9 +16,12 @@ class NoLeaderWarningTest {
 
     private final KnownLeader leadership = new KnownLeader(SELF);
     private int connected = 1;
+    private Map<String, String> awaited = Map.of();
+    private boolean inDoubt;
 
     private NoLeaderWarning warning(long electionTimeoutMillis) {
-        return new NoLeaderWarning(3, leadership, () -> 3, () -> connected, electionTimeoutMillis);
+        return new NoLeaderWarning(
+                3, leadership, () -> new Electorate(3, connected, awaited, inDoubt), electionTimeoutMillis);
     }
 
     private static void tickUntil(NoLeaderWarning warning, int fromSecond, int toSecond) {
@@ -66,6 +72,22 @@ class NoLeaderWarningTest {
                 .singleElement()
                 .asString()
                 .contains("connected=3/3", "a majority is connected but elects no leader");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anElectionThatNeedsAllVotersNamesTheAbsentOneAndWhatEndsTheWait(boolean ownDoubt) {
+        NoLeaderWarning warning = warning(1_000);
+        tickUntil(warning, 0, 15);
+        connected = 2;
+        awaited = Map.of("c0ffee", "http://c:2380");
+        inDoubt = ownDoubt;
+        assertThat(linesOf(() -> tickUntil(warning, 16, 60)))
+                .singleElement()
+                .asString()
+                .contains("connected=2/3", "waits for member c0ffee at http://c:2380", "--give-up-members c0ffee")
+                .contains(ownDoubt ? "this member may have lost a write" : "If one of them has logged log-in-doubt")
+                .doesNotContain("election-timeout");
     }
 
     @Test

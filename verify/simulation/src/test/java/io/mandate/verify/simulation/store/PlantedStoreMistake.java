@@ -58,7 +58,6 @@ enum PlantedStoreMistake {
             Absent.class,
             "Leader Completeness|State Machine Safety|Election Safety"),
     OLDER_DISK_NOT_NOTICED(245, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
-    LOST_DISK_WAITED_FOR(2_175, "server.raft.membership.LostDisks", "isLost", AlwaysFalse.class, "Progress"),
     LEADER_WITH_A_HUNG_DISK_STAYS(164, "server.raft.host.StallDetector", "mustGiveWay", AlwaysFalse.class, "Progress"),
     EVENT_FOR_EACH_DELETED_KEY(177, "keyspace.state.Changes", "areFewEnough", AlwaysTrue.class, "Events Fit"),
     ANSWER_WITHOUT_A_BOUND(7, "keyspace.api.AnswerRules", "bytesMax", Unlimited.class, "Answer Fits"),

@@ -1,0 +1,97 @@
+package io.mandate.raft;
+
+import io.mandate.raft.Message.VoteRequest.Purpose;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The answers to one request for votes, or for pre-votes, and whether they elect the candidate. */
+final class Poll {
+    private final Purpose purpose;
+    private final boolean needsAll;
+    private final Set<Long> givenUp;
+    private final Map<Long, Boolean> votes = new HashMap<>();
+    private final Set<Long> abstentions = new HashSet<>();
+    private final Set<Long> reconnected = new HashSet<>();
+    private boolean askedLearners;
+
+    /**
+     * Creates a poll without answers.
+     *
+     * @param needsAll whether a majority of votes is not enough, because the candidate is recovering
+     * @param givenUp see {@link RaftCore#giveUp}
+     */
+    Poll(Purpose purpose, boolean needsAll, Set<Long> givenUp) {
+        this.purpose = purpose;
+        this.needsAll = needsAll;
+        this.givenUp = givenUp;
+    }
+
+    Purpose purpose() {
+        return purpose;
+    }
+
+    boolean isPreVote() {
+        return purpose == Purpose.PRE_VOTE;
+    }
+
+    void voted(long member, boolean granted) {
+        votes.putIfAbsent(member, granted);
+    }
+
+    void abstained(long member) {
+        if (!reconnected.contains(member)) {
+            abstentions.add(member);
+        }
+    }
+
+    /**
+     * The member may have restarted since this election began. It may have won this term meanwhile and forgotten that,
+     * so it can only abstain in the next one.
+     */
+    void reconnected(long member) {
+        reconnected.add(member);
+    }
+
+    boolean isWon(Configuration configuration) {
+        return (!needsAll && configuration.hasMajority(voter -> votes.getOrDefault(voter, false)))
+                || (haveVotersAgreed(configuration)
+                        && configuration.possibleVoters().stream().allMatch(this::yields));
+    }
+
+    /** The learners that must be asked now: once, when nothing else is missing. */
+    List<Long> learnersToAsk(Configuration configuration) {
+        if (askedLearners || !haveVotersAgreed(configuration)) {
+            return List.of();
+        }
+        askedLearners = true;
+        return configuration.possibleVoters();
+    }
+
+    private boolean haveVotersAgreed(Configuration configuration) {
+        return configuration.hasMajority(this::agrees) && isUnopposed(configuration);
+    }
+
+    private boolean yields(long member) {
+        return agrees(member) || givenUp.contains(member);
+    }
+
+    private boolean agrees(long voter) {
+        return votes.getOrDefault(voter, false) || abstentions.contains(voter);
+    }
+
+    /**
+     * Abstentions count if every voter agrees. A voter that still has a committed entry would have refused a candidate
+     * without it, so what the candidate lacks was never committed, or is on no disk any more (Alagappan et al.,
+     * "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
+     */
+    private boolean isUnopposed(Configuration configuration) {
+        return configuration.voters().stream().allMatch(this::yields);
+    }
+
+    boolean isLost(Configuration configuration) {
+        return configuration.hasMajority(voter -> !votes.getOrDefault(voter, true));
+    }
+}
