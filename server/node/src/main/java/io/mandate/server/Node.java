@@ -26,6 +26,7 @@ import io.mandate.server.metrics.EtcdMetrics;
 import io.mandate.server.metrics.JvmMetrics;
 import io.mandate.server.metrics.ProcessMetrics;
 import io.mandate.server.migration.Migration;
+import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftHost;
 import io.mandate.server.tls.PortTls;
@@ -124,6 +125,7 @@ public final class Node implements AutoCloseable {
         comparisons.failure().thenAccept(failure::complete);
         ready.thenRun(comparisons::start);
         host.giveUp(options.givenUpMembers());
+        ready.thenRun(host::caughtUp);
         host.start(options.initialClusterWait());
         ClientPort.Content content = new ClientPort.Content(
                 api.services(),
@@ -202,11 +204,23 @@ public final class Node implements AutoCloseable {
         try {
             return open(options, null);
         } catch (DamagedFileException damage) {
-            if (options.forceNewCluster()) {
-                throw damage.withRemedy("Start another survivor with --force-new-cluster, or restore a backup. If a"
-                        + " majority runs, start this node without the flag: the other members then repair it");
-            }
+            return repair(options, damage);
+        }
+    }
+
+    /**
+     * A forced start finds damage only if its flag is left over from the last one, so it is repaired like any other.
+     */
+    private static Node repair(NodeOptions options, DamagedFileException damage) throws IOException {
+        try {
             return open(options, damage);
+        } catch (DamagedFileException unrepaired) {
+            if (!options.forceNewCluster()) {
+                throw unrepaired;
+            }
+            throw unrepaired.withRemedy("No other member has repaired this node, and --force-new-cluster was ignored,"
+                    + " because the last start had it too. Start the node once without the flag. If that fails too,"
+                    + " start it with the flag again, which then takes what is readable and says what is lost");
         }
     }
 
@@ -228,16 +242,15 @@ public final class Node implements AutoCloseable {
             return parts.add(RaftHost.repaired(options.cluster().running(options, tls), damage));
         }
         Migration.runIfNeeded(options.cluster().earlierPlaces(options));
+        ReplicaOptions alone = options.cluster()
+                .alone()
+                .stopped(options.dataDirectory(), options.raft().groups());
         if (options.forceNewCluster()) {
-            Restore.forceNewCluster(options.cluster()
-                    .alone()
-                    .stopped(options.dataDirectory(), options.raft().groups()));
+            Restore.forceNewCluster(alone);
+        } else {
+            Restore.startsUnforced(alone);
         }
-        RaftHost host = parts.add(new RaftHost(options.cluster().running(options, tls)));
-        if (!options.forceNewCluster()) {
-            Restore.startedUnforced(options.dataDirectory());
-        }
-        return host;
+        return parts.add(new RaftHost(options.cluster().running(options, tls)));
     }
 
     private void startWorkers(RaftHost host, List<EtcdApi.Group> groups) {

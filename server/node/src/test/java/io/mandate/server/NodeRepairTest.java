@@ -229,8 +229,42 @@ class NodeRepairTest {
         byte[] damaged = Files.readAllBytes(identity);
         assertThatThrownBy(() -> start(alone("n1")))
                 .isInstanceOf(DamagedFileException.class)
-                .hasMessageContainingAll(identity + " is damaged", "mandate snapshot restore");
+                .hasMessageContainingAll(identity + " is damaged", "--force-new-cluster", "mandate snapshot restore");
         assertThat(identity).hasBinaryContent(damaged);
+    }
+
+    @Test
+    void theOnlyMemberIsSalvagedByTheFlagButNotByOneThatIsLeftOver() throws Exception {
+        start(alone("n1")).ready().get(60, TimeUnit.SECONDS);
+        call(
+                "n1",
+                channel -> KVGrpc.newBlockingStub(channel)
+                        .put(PutRequest.newBuilder().setKey(KEY).build()));
+        for (boolean leftOver : List.of(false, true)) {
+            long revision = read("n1").getHeader().getRevision();
+            stop("n1");
+            Files.delete(directory.resolve("n1/members"));
+            if (leftOver) {
+                assertThatThrownBy(() -> start(alone("n1").forceNewCluster(true)))
+                        .hasMessageContainingAll("members is missing", "once without the flag");
+            }
+            assertThatThrownBy(() -> start(alone("n1"))).hasMessageContaining("--force-new-cluster");
+            start(alone("n1").forceNewCluster(true)).ready().get(60, TimeUnit.SECONDS);
+            assertThat(read("n1").getCount()).isEqualTo(1);
+            assertThat(read("n1").getHeader().getRevision()).isGreaterThan(revision);
+        }
+    }
+
+    @Test
+    void aFlagThatIsLeftOverDoesNotKeepTheOthersFromRepairingAMember() throws Exception {
+        startClusterWithAKey();
+        Path oldest = directory.resolve("n3/damaged.3");
+        for (int copy = 1; copy <= 2; copy++) {
+            Files.createDirectory(directory.resolve("n3/damaged." + copy));
+        }
+        Files.createFile(directory.resolve("n3/forced"));
+        assertRepaired(data -> flip(data.resolve("members")), member("n3").forceNewCluster(true));
+        Eventually.eventually("the deletion of the oldest copy", () -> !Files.exists(oldest));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.mandate.server.raft.host.StoppedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +31,9 @@ public final class Restore {
 
     /** All that the survivor had; it stays for the operator. */
     private static final String SURVIVOR = "before-force-new-cluster.snapshot";
+
+    /** That file until the survivor's files are set aside, with the snapshot of an earlier forced start. */
+    private static final String SALVAGED = "salvaged.snapshot";
 
     /** Exists from a forced start until the first start without the flag. */
     private static final String FORCED = StoppedNode.FORCED;
@@ -119,24 +123,37 @@ public final class Restore {
     }
 
     /**
-     * Makes a node the only member of a new cluster, with all that is in its log. It may lack acknowledged writes, so
-     * it recovers as from a backup. Can be repeated after a crash. A flag that was left in a service's settings does
-     * nothing the second time: it would split the cluster that has grown since.
+     * Makes a node the only member of a new cluster, with all that is readable of its data. It may lack acknowledged
+     * writes, so it recovers as from a backup. Its files are set aside. Can be repeated after a crash.
      *
      * @param survivor has only itself as a member
-     * @throws IdentityException if the clock is implausible; the data are unchanged then
+     * @throws IdentityException if nothing is readable, authentication is lost, or the clock is implausible; the data
+     *     are unchanged then
      */
     public static void forceNewCluster(ReplicaOptions survivor, Instant now) throws IOException {
         Path file = survivor.dataDirectory().resolve(SURVIVOR);
+        Path salvaged = survivor.dataDirectory().resolve(SALVAGED);
         Path forced = survivor.dataDirectory().resolve(FORCED);
         try (StoppedNode node = StoppedNode.lock(survivor)) {
             if (!node.isBeingRestored()) {
+                // A flag that was left in a service's settings would split the cluster that has grown since, or give up
+                // entries that other members can repair.
                 if (Files.exists(forced)) {
                     LOG.warn("force-new-cluster-ignored cause=\"the last start had this flag too:"
                             + " remove it; to force again, start once without it\"");
                     return;
                 }
-                saveSurvivor(node, file, now);
+                saveSurvivor(node, salvaged, now);
+                node.beginSettingAside();
+            }
+            node.finishSettingAside(file);
+            if (!Files.exists(file)) {
+                if (!Files.exists(salvaged)) {
+                    throw new IdentityException("the restore of data directory " + survivor.dataDirectory()
+                            + " was interrupted, and it has nothing to force: repeat 'mandate snapshot restore'");
+                }
+                Files.move(salvaged, file, StandardCopyOption.ATOMIC_MOVE);
+                PrivateFiles.forceNameOf(file);
             }
             Recovery recovery = Recovery.SAFE.from(ClockCheck.micros(now));
             long clusterId = write(BackupFile.open(file), recovery, node, read -> {}, now, (keyspace, group) -> {});
@@ -146,16 +163,21 @@ public final class Restore {
         }
     }
 
-    /** The time is checked first, because opening the log may change when it was last written. */
     private static void saveSurvivor(StoppedNode node, Path file, Instant now) throws IOException {
         refuse(
                 ClockCheck.faultOfTime(node.lastWritten(), now.plus(CLOCK_TOLERANCE)),
-                ". Set the clock. If it is right, 'touch' the files in " + file.resolveSibling("log"));
-        long clusterId = node.clusterId();
-        List<Keyspace> groups = node.replay();
-        try (Backup backup =
-                new Backup(clusterId, groups.stream().map(Keyspace::capture).toList())) {
+                ". Set the clock. If it is right, 'touch' the files in " + file.resolveSibling("log")
+                        + " and in snapshots");
+        StoppedNode.Salvaged salvaged = node.salvage(ClockCheck.micros(now));
+        List<Keyspace> groups = salvaged.groups();
+        try (Backup backup = new Backup(
+                salvaged.clusterId(), groups.stream().map(Keyspace::capture).toList())) {
             PrivateFiles.write(file, backup::writeTo);
+        }
+        if (salvaged.objection() != null) {
+            throw new IdentityException(salvaged.objection() + ". No file of the node has changed. Restore a backup; or"
+                    + " restore " + file + " into another --data-dir with 'mandate snapshot restore', and keep clients"
+                    + " away until you have enabled authentication again");
         }
         for (Keyspace group : groups) {
             refuse(
@@ -164,8 +186,19 @@ public final class Restore {
         }
     }
 
-    /** The node has started without {@code --force-new-cluster}, so the flag takes effect the next time. */
-    public static void startedUnforced(Path dataDirectory) throws IOException {
-        Files.deleteIfExists(dataDirectory.resolve(FORCED));
+    /**
+     * The node starts without {@code --force-new-cluster}, so the flag takes effect the next time, also if this start
+     * is refused.
+     *
+     * @throws IdentityException if another node runs on the directory
+     */
+    public static void startsUnforced(ReplicaOptions member) throws IOException {
+        Path forced = member.dataDirectory().resolve(FORCED);
+        if (Files.exists(forced)) {
+            StoppedNode locked = StoppedNode.lock(member);
+            try (locked) {
+                Files.deleteIfExists(forced);
+            }
+        }
     }
 }

@@ -151,6 +151,7 @@ final class Recovery {
         int groupCount = ByteBuffer.wrap(reader.payload(0, head)).getInt();
         witness = layout.slotBytes() == 0 ? null : latestWitness(segment, reader);
         int offset = layout.recordsOffset();
+        require(reader.size() >= offset, segment, reader.size(), "the rest of the slots for witnesses");
         for (; groupCount > 0; groupCount--) {
             LogRecord.Header state = reader.at(offset);
             if (state == null || state.type() != RecordType.GROUP) {
@@ -354,7 +355,6 @@ final class Recovery {
         return index >= least && index <= GroupIndex.INDEX_MAX;
     }
 
-    /** For what a record with a right checksum says, which only another program can have written. */
     private void require(boolean holds, Segment segment, int offset, String expected) {
         if (!holds) {
             throw damaged(segment, offset, expected);

@@ -230,7 +230,7 @@ public final class Migration {
     private void readBack(ReplicaOptions staged) throws IOException {
         DurableProperties.read(directory.resolve("members"));
         try (StoppedNode node = StoppedNode.lock(staged)) {
-            node.replay();
+            node.readBack();
         } catch (UnreadableBatchException unreadable) {
             throw new DamageException(directory.resolve(LOG_DIRECTORY), "it has " + unreadable.getMessage());
         }

@@ -89,6 +89,7 @@ class BackupTest {
         assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member, read -> {}))
                 .isInstanceOf(IOException.class);
         assertThatThrownBy(() -> new RaftHost(member)).hasMessageContaining("was interrupted");
+        assertThatThrownBy(() -> Restore.forceNewCluster(member)).hasMessageContaining("nothing to force");
 
         Files.write(backup.file(), whole);
         long cluster = Restore.fromBackup(backup, Recovery.SAFE, member, read -> {});

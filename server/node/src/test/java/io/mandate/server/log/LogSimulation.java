@@ -123,7 +123,7 @@ final class LogSimulation {
                 log.close();
                 ofLastBatch.clear();
             }
-            disk.damage();
+            disk.damage(SegmentLayout.of(GROUPS, options.segmentBytes()));
             checkDamaged();
         } catch (IOException impossible) {
             throw new AssertionError(impossible);

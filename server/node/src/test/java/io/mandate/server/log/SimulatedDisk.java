@@ -93,8 +93,11 @@ final class SimulatedDisk implements LogDisk {
     /**
      * Damages what is durable, as a disk does by itself: the end of the newest file reads as zeros or is cut off, or a
      * bit flips near that end, in the head, or anywhere in any file.
+     *
+     * <p>Zeros that reach into the slots of the first segment take both witnesses. The loss of the last batch together
+     * with only its own witness is what a power failure leaves too, and no log can notice it.
      */
-    void damage() {
+    void damage(SegmentLayout layout) {
         List<Content> files = List.copyOf(names.values());
         int kind = random.nextInt(5);
         Content file = files.get(kind == 4 ? random.nextInt(files.size()) : files.size() - 1);
@@ -105,7 +108,11 @@ final class SimulatedDisk implements LogDisk {
         }
         int nearEnd = end - 1 - random.nextInt(Math.min(end, 4 << random.nextInt(10)));
         switch (kind) {
-            case 0 -> Arrays.fill(bytes, nearEnd, end, (byte) 0);
+            case 0 -> {
+                boolean inSlots =
+                        nearEnd < layout.recordsOffset() && names.lastKey().equals(Segment.name(1));
+                Arrays.fill(bytes, inSlots ? Math.min(nearEnd, layout.slotOffset(0)) : nearEnd, end, (byte) 0);
+            }
             case 1 -> bytes = Arrays.copyOf(bytes, nearEnd);
             case 2 -> flip(bytes, nearEnd);
             case 3 -> flip(bytes, random.nextInt(Math.min(end, 600)));

@@ -85,6 +85,19 @@ class DataDirectoryTest {
         }
     }
 
+    /** A forced start has a reader of its own for the log, and needs no identity. */
+    @ParameterizedTest
+    @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
+    void aForcedStartReadsAllThatWasWritten(Release release) throws IOException {
+        FileTrees.unzip(release.fixture("node/cluster.zip"), directory);
+        Files.delete(directory.resolve("a/identity"));
+        Restore.forceNewCluster(FixtureNodes.alone(directory.resolve("a")));
+        try (FixtureNodes cluster = new FixtureNodes(directory.resolve("again"))) {
+            cluster.restore(directory.resolve("a/before-force-new-cluster.snapshot"));
+            assertRestored(cluster, release);
+        }
+    }
+
     /** Two groups are decades ahead of the time. A restore refuses such a backup unless it finds their leads in it. */
     @ParameterizedTest
     @EnumSource(from = "THIRD")

@@ -19,6 +19,7 @@ import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
+import io.mandate.server.raft.identity.DiskRepair;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.identity.InitialClusterCheck;
 import io.mandate.server.raft.identity.JoinHandshake;
@@ -96,6 +97,7 @@ public final class RaftHost implements AutoCloseable {
     private final ThreadPoolExecutor reporter = WorkerPools.bounded("reports", 1, REPORTS_WAITING_MAX);
     private final RaftDriver driver;
     private @Nullable SegmentLog log;
+    private @Nullable HighWaterMarks marks;
     private UnaryOperator<LogDisk> aroundDisk = UnaryOperator.identity();
     private int segmentBytes = SegmentLogOptions.SEGMENT_BYTES;
     private boolean started;
@@ -235,6 +237,11 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
+    /** The node has all that is committed in every group, so the files of its earlier repairs are not the last copy. */
+    public void caughtUp() {
+        background.execute(() -> DiskRepair.deleteOldCopies(options.dataDirectory()));
+    }
+
     /** The members of the cluster, and their changes. */
     public MembershipService members() {
         return driver.members();
@@ -349,6 +356,9 @@ public final class RaftHost implements AutoCloseable {
         identity.initialize();
         Configuration initial = identity.isBootstrapped() ? Members.initialConfiguration(options) : Configuration.EMPTY;
         driver.scrub().include(identity.files());
+        HighWaterMarks stored = new HighWaterMarks(options.dataDirectory());
+        marks = stored;
+        replicas().forEach(replica -> stored.follow(replica, background));
         driver.start(opened, initial, founderWait);
         watchdog.start();
         founders.start(replicas(), transport);
@@ -440,11 +450,15 @@ public final class RaftHost implements AutoCloseable {
      */
     private void releaseDisk() {
         SegmentLog opened = log;
+        HighWaterMarks stored = marks;
         Runnable release = () -> {
             awaitWriter();
             loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
             if (opened != null) {
                 opened.close();
+            }
+            if (stored != null) {
+                stored.close();
             }
             identity.close();
         };

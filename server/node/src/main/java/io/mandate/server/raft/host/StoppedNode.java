@@ -1,46 +1,51 @@
 package io.mandate.server.raft.host;
 
 import io.mandate.keyspace.Keyspace;
-import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.raft.Ballot;
-import io.mandate.raft.Configuration;
 import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
-import io.mandate.server.files.FoundDamage;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
-import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
-import io.mandate.server.raft.codec.LogEntries;
+import io.mandate.server.raft.identity.DiskRepair;
 import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.identity.NewerDisk;
+import io.mandate.server.raft.identity.RefusedDisk;
 import io.mandate.server.raft.identity.RestoredIds;
-import io.mandate.server.raft.proposal.RequestBatch;
 import io.mandate.server.raft.snapshot.SnapshotFiles;
-import io.mandate.server.raft.snapshot.StartingSnapshot;
-import io.mandate.server.raft.transport.PeerVersions;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The data directory of a node that does not run, locked until this is closed. Used by one thread. */
 public final class StoppedNode implements AutoCloseable {
     /** The file by which {@link #finishRestore} knows that the node's flags still name the lost cluster. */
     public static final String FORCED = Identity.FORCED;
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoppedNode.class);
+
+    private static final String SET_ASIDE = "before-force-new-cluster.";
+    private static final String SETTING_ASIDE = SET_ASIDE + "unfinished";
 
     private static final List<String> DATA = List.of("identity", "members", "log", "snapshots");
 
@@ -80,25 +85,18 @@ public final class StoppedNode implements AutoCloseable {
         }
     }
 
-    /**
-     * The cluster that the data belong to.
-     *
-     * @throws IdentityException if the directory has no data, or those of another node
-     */
-    public long clusterId() {
-        if (!Files.exists(directory.resolve("identity"))) {
-            throw new IdentityException(
-                    "data directory " + directory + " has no data of which to make a new cluster: check --data-dir");
-        }
-        return Identity.open(options, lock).options().clusterId();
+    /** When the log was last written, or else a snapshot, by the file system; {@link Instant#EPOCH} without both. */
+    public Instant lastWritten() throws IOException {
+        Instant log = lastWritten("log");
+        return log.isAfter(Instant.EPOCH) ? log : lastWritten("snapshots");
     }
 
-    /** When the log was last written, by the file system; {@link Instant#EPOCH} if there is none. */
-    public Instant lastWritten() throws IOException {
+    private Instant lastWritten(String name) throws IOException {
         Instant last = Instant.EPOCH;
-        if (Files.isDirectory(directory.resolve("log"))) {
-            try (Stream<Path> files = Files.list(directory.resolve("log"))) {
-                for (Path file : files.toList()) {
+        Path place = Salvage.placeOf(directory, name).resolve(name);
+        if (Files.isDirectory(place)) {
+            try (Stream<Path> files = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
                     Instant written = Files.getLastModifiedTime(file).toInstant();
                     last = written.isAfter(last) ? written : last;
                 }
@@ -108,44 +106,73 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * The keyspace of each group after all entries of its log: the node does not know which of the last ones were
-     * acknowledged.
+     * Loads every snapshot, and executes every request.
+     *
+     * @throws io.mandate.server.files.DamagedFileException if a file is damaged
      */
-    public List<Keyspace> replay() {
-        try (SegmentLog log = openLog(false)) {
-            return IntStream.range(0, options.settings().groups())
-                    .mapToObj(group -> replay(log, group))
-                    .toList();
-        }
+    public void readBack() throws IOException {
+        new Salvage(options).requireUndamaged();
     }
 
-    private Keyspace replay(SegmentLog log, int group) {
-        SnapshotFiles files = SnapshotFiles.of(Identity.open(options, lock).options(), group);
-        Optional<SnapshotFiles.Loaded> loaded = new StartingSnapshot(files, log).load(new FoundDamage());
-        Keyspace keyspace =
-                loaded.map(SnapshotFiles.Loaded::content).orElseGet(() -> new Keyspace(KeyspaceLimits.DEFAULT));
-        Position last = loaded.map(file -> file.stored().snapshot())
-                .orElse(Snapshot.initial(Configuration.EMPTY))
-                .last();
-        if (LogEntries.continues(log, group, last, PeerVersions.SUPPORTED, directory)) {
-            new LogEntries(log, group, last.index() + 1, PeerVersions.SUPPORTED).forEachRemaining(entry -> {
-                if (entry.content() instanceof RequestBatch batch) {
-                    batch.requests(PeerVersions.SUPPORTED)
-                            .forEach(request -> keyspace.apply(entry.index(), entry.term(), request, batch.rules(0)));
-                    trim(keyspace);
-                }
-            });
-        }
-        return keyspace;
+    /**
+     * What is readable of a node's data.
+     *
+     * @param clusterId 0 if it is unknown
+     * @param objection why no cluster may begin with these data by itself; null if one may
+     */
+    public record Salvaged(
+            long clusterId, List<Keyspace> groups, @Nullable String objection) {}
+
+    /**
+     * Reads what is readable, and logs what is lost. No file changes.
+     *
+     * @throws IdentityException if the directory has no readable data, or those of another node
+     */
+    public Salvaged salvage(long nowMicros) throws IOException {
+        Salvage salvage = new Salvage(options);
+        salvage.report();
+        salvage.requireData();
+        salvage.keepLead(nowMicros);
+        return new Salvaged(
+                salvage.clusterId(),
+                salvage.keyspaces(),
+                salvage.checkAuthentication().orElse(null));
     }
 
-    /** A log can hold many times the quota, if it was compacted on the way. */
-    private void trim(Keyspace keyspace) {
-        for (boolean more = true; more; ) {
-            more = keyspace.trim(Integer.MAX_VALUE);
+    /**
+     * From now on no node starts on the directory, and {@link #finishSettingAside} must be called, after a crash too.
+     */
+    public void beginSettingAside() throws IOException {
+        Files.createDirectories(directory.resolve(SETTING_ASIDE));
+        PrivateFiles.write(directory.resolve(Identity.RESTORING), out -> {});
+    }
+
+    /**
+     * Moves the node's files, its marks and another file into a new directory, which nothing deletes. Does nothing if
+     * that has been done.
+     */
+    public void finishSettingAside(Path other) throws IOException {
+        Path unfinished = directory.resolve(SETTING_ASIDE);
+        if (!Files.exists(unfinished)) {
+            return;
         }
-        MemoryBudget.ofThisJvm()
-                .requireRoomFor(keyspace.sizeBytes(), options.settings().groups());
+        List<String> names = new ArrayList<>(DiskRepair.DATA);
+        names.addAll(
+                List.of(DiskRepair.UNFINISHED, RefusedDisk.FILE, NewerDisk.FILE, String.valueOf(other.getFileName())));
+        for (String name : names) {
+            if (Files.exists(directory.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+                Files.move(directory.resolve(name), unfinished.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        PrivateFiles.forceNameOf(unfinished.resolve("log"));
+        PrivateFiles.forceNameOf(unfinished);
+        int number = 1;
+        while (Files.exists(directory.resolve(SET_ASIDE + number), LinkOption.NOFOLLOW_LINKS)) {
+            number++;
+        }
+        Files.move(unfinished, directory.resolve(SET_ASIDE + number), StandardCopyOption.ATOMIC_MOVE);
+        PrivateFiles.forceNameOf(unfinished);
+        LOG.warn("files-set-aside directory={}", directory.resolve(SET_ASIDE + number));
     }
 
     /**
@@ -154,6 +181,10 @@ public final class StoppedNode implements AutoCloseable {
      * @param origin the same on all members of the new cluster
      */
     public long beginRestore(String origin, Instant now) throws IOException {
+        if (isBeingRestored() && Files.exists(directory.resolve(SETTING_ASIDE))) {
+            throw new IdentityException("data directory " + directory + " has the files of a forced start that was"
+                    + " interrupted: repeat the start with --force-new-cluster, or name another --data-dir");
+        }
         PrivateFiles.write(directory.resolve(Identity.RESTORING), out -> {});
         for (String name : DATA) {
             delete(directory.resolve(name));
@@ -185,7 +216,7 @@ public final class StoppedNode implements AutoCloseable {
 
     /** Makes the directory that of a node, when all groups are restored. */
     public void finishRestore() throws IOException {
-        try (SegmentLog log = openLog(true)) {
+        try (SegmentLog log = createLog()) {
             LogBatch batch = new LogBatch();
             for (int group = 0; group < options.settings().groups(); group++) {
                 batch.reset(group, RESTORED.index() + 1);
@@ -199,10 +230,10 @@ public final class StoppedNode implements AutoCloseable {
         PrivateFiles.forceNameOf(directory.resolve(Identity.RESTORING));
     }
 
-    private SegmentLog openLog(boolean create) {
+    private SegmentLog createLog() {
         return SegmentLog.open(
                 directory.resolve("log"),
-                SegmentLogOptions.forGroups(options.settings().groups(), create),
+                SegmentLogOptions.forGroups(options.settings().groups(), true),
                 SegmentLog.forceDurations());
     }
 

@@ -19,6 +19,7 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -125,7 +126,7 @@ public final class ClusterJoin {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         long warningNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WARNING_MILLIS);
         boolean warned = false;
-        String reason = "";
+        Map<String, String> answers = new TreeMap<>();
         do {
             // An address may be out of date, and another cluster's by now, so one rejection does not end a round.
             String rejection = "";
@@ -142,9 +143,9 @@ public final class ClusterJoin {
                     if (refused.kind() == Kind.MEMBER_NOT_FOUND || refused.kind() == Kind.PEER_URL_EXISTS) {
                         rejection = "the cluster rejects this node: " + refused.getMessage();
                     }
-                    reason = options.peerUrl(other) + ": " + refused.getMessage();
+                    answers.put(options.peerUrl(other), String.valueOf(refused.getMessage()));
                 } catch (CompletionException unreachable) {
-                    reason = options.peerUrl(other) + ": " + unreachable.getCause();
+                    answers.put(options.peerUrl(other), String.valueOf(unreachable.getCause()));
                 }
             }
             if (!rejection.isEmpty()) {
@@ -152,12 +153,19 @@ public final class ClusterJoin {
             }
             if (!warned && System.nanoTime() - warningNanos >= 0) {
                 warned = true;
-                LOG.warn("join-waits cause={} remedy=\"start a majority of the other members\"", Quoted.of(reason));
+                LOG.warn(
+                        "join-waits cause={} timeout-ms={} remedy=\"start a majority of the other members, so that they"
+                                + " have a leader. If the volume of {} is only not mounted, stop this node and mount"
+                                + " it: no data have been written or changed there\"",
+                        Quoted.of(answers.toString()),
+                        millisMax,
+                        options.dataDirectory());
             }
             pause();
         } while (System.nanoTime() - deadlineNanos < 0);
         throw new IdentityException("no member of --initial-cluster has told this node its place within "
-                + millisMax / 1_000 + " s: start the others first, a majority of them. The last answer: " + reason);
+                + millisMax / 1_000 + " s: start the others first, a majority of them, so that they have a leader."
+                + " The last answers: " + answers);
     }
 
     private static void pause() {

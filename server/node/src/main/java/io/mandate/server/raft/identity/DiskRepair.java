@@ -32,24 +32,32 @@ import org.slf4j.LoggerFactory;
  *   <li>The files move to {@value #UNFINISHED}. While that exists, every start begins again at step 1, so a crash
  *       leaves neither half a directory nor an empty one that could begin a cluster.
  *   <li>The node creates its new files, and {@link #finish} gives the copy its final name.
+ *   <li>Older copies are deleted when the node has caught up in all groups. The agreement shows a majority of group 0
+ *       only, so until then a copy may have the last of another group's entries.
  * </ol>
  */
-final class DiskRepair {
+public final class DiskRepair {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRepair.class);
 
     /** Long enough for an election. A service manager starts the node again, which then asks again. */
     static final long MILLIS_MAX = 20_000;
 
-    static final String UNFINISHED = "damaged.unfinished";
+    public static final String UNFINISHED = "damaged.unfinished";
 
-    /** At most two copies are kept, because each can be as large as the node's data. */
-    private static final String LATEST = "damaged.1";
+    /** The copies are numbered from the latest. */
+    private static final String COPY = "damaged.";
 
-    private static final String EARLIER = "damaged.2";
+    public static final String LATEST = COPY + 1;
+
+    /** Each copy can be as large as the node's data. */
+    private static final int COPIES_KEPT = 2;
+
+    /** The file that says what a forced start must know even if it cannot read the log. */
+    public static final String HIGH_WATER = "high-water";
 
     /** The node's own files. All others may be the operator's, and stay. */
-    private static final List<String> DATA =
-            List.of(IdentityFile.FILE, KnownDisks.FILE, "log", "snapshots", UntrustedDisk.FILE);
+    public static final List<String> DATA =
+            List.of(IdentityFile.FILE, KnownDisks.FILE, "log", "snapshots", UntrustedDisk.FILE, HIGH_WATER);
 
     private final ReplicaOptions node;
     private final DamagedFileException damage;
@@ -64,9 +72,9 @@ final class DiskRepair {
         this.copy = directory.resolve(UNFINISHED);
     }
 
-    /** Whether a directory has the files that a repair has set aside. */
+    /** Whether a directory has the files that a repair or a forced start has set aside. */
     static boolean isCopy(Path place) {
-        return place.endsWith(LATEST) || place.endsWith(EARLIER);
+        return String.valueOf(place.getFileName()).matches("(damaged|before-force-new-cluster)\\.[0-9]+");
     }
 
     /** Throws a {@link DamagedFileException} if a repair was interrupted. */
@@ -94,10 +102,15 @@ final class DiskRepair {
         List<InetSocketAddress> others = others();
         if (others.isEmpty()) {
             throw damage.withRemedy("This node knows no other member that could repair it, and has left its files as"
-                    + " they are. Move the data directory away, and restore a backup with 'mandate snapshot restore'."
-                    + " If there are other members, name them in --initial-cluster");
+                    + " they are. If there are other members, name them in --initial-cluster. If not, start it with"
+                    + " --force-new-cluster, which takes what is readable and says what is lost; or move the data"
+                    + " directory away, and restore a backup with 'mandate snapshot restore'");
         }
-        LOG.warn("disk-damaged problem={} remedy=\"none, if a majority runs\"", Quoted.of(damage.problem()));
+        LOG.warn(
+                "disk-damaged problem={} asking={} timeout-ms={} remedy=\"none, if a majority of these runs\"",
+                Quoted.of(damage.problem()),
+                others.stream().map(node::peerUrl).toList(),
+                MILLIS_MAX);
         try {
             MemberResponse cluster = join.apply(others);
             requireSameCluster(cluster);
@@ -105,7 +118,8 @@ final class DiskRepair {
         } catch (IdentityException refused) {
             throw damage.withRemedy("The other members have not repaired this node, and it has left its files as they"
                     + " are: " + refused.getMessage() + ". Start it again when a majority runs without it. If none"
-                    + " can, start an undamaged member with --force-new-cluster, or restore a backup");
+                    + " can, start the member with the most data with --force-new-cluster, which takes what is readable"
+                    + " even of this one, or restore a backup");
         }
     }
 
@@ -157,12 +171,33 @@ final class DiskRepair {
         if (!Files.exists(directory.resolve(UNFINISHED))) {
             return;
         }
-        if (Files.exists(latest)) {
-            delete(directory.resolve(EARLIER));
-            Files.move(latest, directory.resolve(EARLIER), StandardCopyOption.ATOMIC_MOVE);
+        for (int number = copies(directory); number > 0; number--) {
+            Files.move(
+                    directory.resolve(COPY + number),
+                    directory.resolve(COPY + (number + 1)),
+                    StandardCopyOption.ATOMIC_MOVE);
         }
         Files.move(directory.resolve(UNFINISHED), latest, StandardCopyOption.ATOMIC_MOVE);
         PrivateFiles.forceNameOf(latest);
+    }
+
+    private static int copies(Path directory) {
+        int copies = 0;
+        while (Files.exists(directory.resolve(COPY + (copies + 1)), LinkOption.NOFOLLOW_LINKS)) {
+            copies++;
+        }
+        return copies;
+    }
+
+    /** Takes step 4: the node has all that is committed. */
+    public static void deleteOldCopies(Path directory) {
+        try {
+            for (int number = copies(directory); number > COPIES_KEPT; number--) {
+                delete(directory.resolve(COPY + number));
+            }
+        } catch (IOException failed) {
+            LOG.warn("damaged-files-not-deleted data-dir={} cause={}", directory, Quoted.of(failed));
+        }
     }
 
     private static void delete(Path root) throws IOException {

@@ -54,7 +54,7 @@ public final class DurableProperties {
     }
 
     /** Reads a file whose content only helps; empty if it is missing, damaged or unreadable. */
-    static Map<String, String> readIfWhole(Path file) {
+    public static Map<String, String> readIfWhole(Path file) {
         try {
             return read(file);
         } catch (DamagedFileException | UncheckedIOException unusable) {

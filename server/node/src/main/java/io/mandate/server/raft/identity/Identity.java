@@ -85,7 +85,9 @@ public final class Identity implements AutoCloseable {
      * @throws UncheckedIOException if it cannot be created or written; the message has the cause and the remedy
      */
     public static Identity open(ReplicaOptions options) {
-        MistakenDirectory.requireNoneMeant(options);
+        if (!Files.exists(options.dataDirectory().resolve(RESTORING))) {
+            MistakenDirectory.requireNoneMeant(options);
+        }
         return locked(options.dataDirectory(), lockFile -> open(options, lockFile));
     }
 
@@ -320,6 +322,7 @@ public final class Identity implements AutoCloseable {
                 deleteMark(RefusedDisk.FILE);
                 deleteMark(UntrustedDisk.FILE);
                 deleteMark(NewerDisk.FILE);
+                deleteMark(DiskRepair.HIGH_WATER);
                 disks.create();
                 store();
                 initialized = true;

@@ -1,15 +1,18 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.ReplicaOptions;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** The lines of the file {@code identity}, which are also read in directories that the node cannot or must not open. */
-final class IdentityFile {
-    static final String FILE = "identity";
+public final class IdentityFile {
+    public static final String FILE = "identity";
     static final String NODE = "node";
     static final String CLUSTER = "cluster";
     static final String MEMBER = "member";
@@ -37,6 +40,23 @@ final class IdentityFile {
                     ClusterMember.address(member.substring(at + 1)));
         }
         return members;
+    }
+
+    /**
+     * The cluster of the identity in a directory.
+     *
+     * @throws DamagedFileException if the file is missing or damaged
+     * @throws IdentityException if it is of another node, number of groups or format
+     */
+    public static long clusterIn(Path directory, ReplicaOptions node) {
+        if (!Files.exists(directory.resolve(FILE))) {
+            throw new DamagedFileException(directory.resolve(FILE) + " is missing");
+        }
+        Map<String, String> found = DurableProperties.read(directory.resolve(FILE));
+        DirectoryFormat.require(directory, found);
+        requireNode(directory, node.node(), found);
+        requireGroups(directory, node.settings().groups(), found);
+        return Long.parseUnsignedLong(found.getOrDefault(CLUSTER, ""), HEX);
     }
 
     static void requireNode(Path directory, String node, Map<String, String> found) {

@@ -10,7 +10,7 @@ import java.util.Map;
  * that, because a leader that has dropped the beginning of its log sends a snapshot, in which the loss does not show.
  */
 public final class NewerDisk {
-    static final String FILE = "newer-than-cluster";
+    public static final String FILE = "newer-than-cluster";
 
     private static final String PROOF = "proof";
 

@@ -11,7 +11,7 @@ import java.util.Map;
  * Only a survivor can tell, and it may be down at the next start, so the node remembers what it was told.
  */
 public final class RefusedDisk {
-    static final String FILE = "cluster-exists";
+    public static final String FILE = "cluster-exists";
 
     private static final String CLUSTER = "cluster";
     private static final String SURVIVOR = "survivor";
@@ -53,7 +53,8 @@ public final class RefusedDisk {
                 + " another disk, so data directory " + directory + " lacks the cluster's data, and would be a second"
                 + " store. If a majority of the members has its data, start this node with an empty --data-dir and"
                 + " --initial-cluster-state existing. If not, start the survivor with --force-new-cluster and add the"
-                + " other members again. To give up the survivor's data instead, stop it for good and delete "
+                + " other members again. To give up the survivor's data instead, stop it for good, and start this node"
+                + " with --force-new-cluster or delete "
                 + directory.resolve(FILE));
     }
 }

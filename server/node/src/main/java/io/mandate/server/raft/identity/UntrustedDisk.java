@@ -10,7 +10,7 @@ import java.util.Map;
  * it as damaged, and so has it {@linkplain DiskRepair repaired}.
  */
 public final class UntrustedDisk {
-    static final String FILE = "untrusted";
+    public static final String FILE = "untrusted";
 
     private static final String REASON = "reason";
 

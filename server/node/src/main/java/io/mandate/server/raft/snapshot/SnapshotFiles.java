@@ -54,7 +54,7 @@ public final class SnapshotFiles {
         this(dataDirectory, owner, 1);
     }
 
-    private SnapshotFiles(Path dataDirectory, SnapshotOwner owner, int groups) {
+    SnapshotFiles(Path dataDirectory, SnapshotOwner owner, int groups) {
         this.groups = groups;
         this.dataDirectory = dataDirectory;
         this.directory = dataDirectory.resolve(SNAPSHOTS).resolve(Integer.toString(owner.group()));

@@ -129,13 +129,15 @@ class DiskRepairTest {
     }
 
     @Test
-    void theLatestTwoCopiesAndTheOperatorsFilesAreKept() throws IOException {
+    void allCopiesAreKeptUntilTheNodeHasCaughtUpAndThenTheLatestTwoAndTheOperatorsFiles() throws IOException {
         ReplicaOptions node = initialized(node("data", "n2", "n3"));
         Files.writeString(node.dataDirectory().resolve("settings.yaml"), "kept");
         for (String content : List.of("first", "second", "third")) {
             fill(node, content);
             repair(node);
         }
+        assertThat(node.dataDirectory().resolve("damaged.3/log/file")).hasContent("first");
+        DiskRepair.deleteOldCopies(node.dataDirectory());
         assertThat(contents(node.dataDirectory()).values())
                 .containsExactly("third", "third", "second", "second", "kept");
     }

@@ -1,0 +1,158 @@
+package io.mandate.server.raft.host;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.AuthChange;
+import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.KeyspaceLimits;
+import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RevisionClock;
+import io.mandate.raft.Ballot;
+import io.mandate.raft.Entry;
+import io.mandate.raft.Position;
+import io.mandate.server.log.SalvagedLog;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.raft.codec.EntryCodec;
+import io.mandate.server.raft.proposal.RequestBatch;
+import io.mandate.server.raft.snapshot.SalvagedSnapshot;
+import io.mandate.server.raft.snapshot.SnapshotFiles;
+import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
+import io.mandate.server.raft.transport.PeerVersions;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The longest history of a group that has no gap: its latest readable snapshot, and the entries that follow it. Entries
+ * beyond a gap are not applied, because their transactions would be decided on another state than the first time. They
+ * only tell of revisions and users.
+ */
+final class GroupSalvage {
+    private final SalvagedLog log;
+    private final int group;
+    private final int groups;
+    private final Keyspace keyspace;
+
+    /** The last entry that the keyspace has. */
+    private Position last;
+
+    /** The last entry that the node is known to have had. */
+    private long lastKnown;
+
+    /** Whether the log ends before a snapshot that the node has saved itself, and so has lost its end. */
+    private final boolean logIsOlder;
+
+    private long lead;
+    private long authVersion;
+
+    GroupSalvage(SalvagedLog log, SalvagedSnapshot snapshot, int group, int groups) throws IOException {
+        this.log = log;
+        this.group = group;
+        this.groups = groups;
+        SnapshotFiles.Loaded loaded = snapshot.loaded();
+        this.keyspace = loaded == null ? new Keyspace(KeyspaceLimits.DEFAULT) : loaded.content();
+        this.last = loaded == null ? Position.ZERO : loaded.stored().snapshot().last();
+        this.lastKnown = snapshot.lastIndex();
+        this.logIsOlder =
+                loaded != null && loaded.stored().origin() == Origin.SAVED && log.lastIndex(group) < last.index();
+        // Otherwise a leader's snapshot has replaced the log just before the node ended.
+        if (entry(last.index()).filter(same -> same.term() != last.term()).isEmpty()) {
+            lastKnown = Math.max(lastKnown, log.lastIndex(group));
+            replay();
+            readBeyondTheGap();
+        }
+        lead = Math.max(lead, HighWaterMarks.leadOf(keyspace));
+        authVersion = Math.max(authVersion, Math.max(keyspace.auth().version(), keyspace.authFence()));
+    }
+
+    private Optional<Entry> entry(long index) throws IOException {
+        return log.entry(group, index).map(bytes -> EntryCodec.read(index, bytes, PeerVersions.SUPPORTED));
+    }
+
+    /** All entries count: the node does not know which of the last ones were acknowledged. */
+    private void replay() throws IOException {
+        boolean damaged = !log.damage().isEmpty();
+        for (Optional<Entry> next = entry(last.index() + 1); next.isPresent(); next = entry(last.index() + 1)) {
+            Entry entry = next.get();
+            if (damaged && !canFollow(entry)) {
+                return;
+            }
+            if (entry.content() instanceof RequestBatch batch) {
+                batch.requests(PeerVersions.SUPPORTED)
+                        .forEach(request -> keyspace.apply(entry.index(), entry.term(), request, batch.rules(0)));
+                trim();
+            }
+            last = entry.position();
+        }
+    }
+
+    /** No term begins with requests. If one seems to, unreadable records have replaced the entries before it. */
+    private boolean canFollow(Entry entry) {
+        return entry.content() instanceof RequestBatch ? entry.term() == last.term() : entry.term() >= last.term();
+    }
+
+    /** A log can hold many times the quota, if it was compacted on the way. */
+    private void trim() {
+        for (boolean more = true; more; ) {
+            more = keyspace.trim(Integer.MAX_VALUE);
+        }
+        MemoryBudget.ofThisJvm().requireRoomFor(keyspace.sizeBytes(), groups);
+    }
+
+    private void readBeyondTheGap() throws IOException {
+        for (long index = log.firstReadable(group, last.index() + 1);
+                index != 0;
+                index = log.firstReadable(group, index + 1)) {
+            if (entry(index).map(Entry::content).orElse(null) instanceof RequestBatch batch) {
+                batch.requests(PeerVersions.SUPPORTED).forEach(this::learnFrom);
+            }
+        }
+    }
+
+    private void learnFrom(Request lost) {
+        authVersion = Math.max(authVersion, lost.authVersion());
+        if (lost.command() instanceof Command.AuthFence fence) {
+            authVersion = Math.max(authVersion, fence.authVersion());
+        } else if (lost.command() instanceof AuthChange change && change.kind() == AuthChange.Kind.ENABLE) {
+            authVersion = Math.max(authVersion, keyspace.auth().version()) | 1;
+        } else if (lost.command() instanceof Command.RaiseRevision raise) {
+            RevisionClock raised = RevisionClock.INITIAL.above(raise.above(), raise.nowMicros(), raise.nowMicros());
+            lead = Math.max(lead, raised.lead());
+        }
+    }
+
+    Keyspace keyspace() {
+        return keyspace;
+    }
+
+    long lastIndex() {
+        return last.index();
+    }
+
+    /** Whether the node is known to have had later entries. */
+    boolean endsAtAGap() {
+        return lastKnown > last.index();
+    }
+
+    /** The largest lead of the revision clock that anything readable shows. */
+    long lead() {
+        return lead;
+    }
+
+    /** The latest version of the users that anything readable shows. */
+    long authVersion() {
+        return authVersion;
+    }
+
+    /** The entries that this node has had and cannot use, or may have had, in words; empty if there are none. */
+    Optional<String> loss() {
+        Ballot ballot = EntryCodec.readBallot(log.note(group));
+        boolean inDoubt = !ballot.isRecovering() && ballot.doubt().index() > Math.max(last.index(), lastKnown);
+        boolean mayLackMore = !log.damage().isEmpty() || logIsOlder || ballot.isRecovering();
+        String known = "entries " + (last.index() + 1) + " to " + lastKnown;
+        String perhaps = "perhaps entries " + (Math.max(last.index(), lastKnown) + 1)
+                + (inDoubt && !mayLackMore ? " to " + ballot.doubt().index() : " and later");
+        if (inDoubt || mayLackMore || Math.max(last.index(), lastKnown) == 0) {
+            return Optional.of(endsAtAGap() ? known + ", and " + perhaps : perhaps);
+        }
+        return endsAtAGap() ? Optional.of(known) : Optional.empty();
+    }
+}

@@ -1,0 +1,114 @@
+package io.mandate.server.raft.host;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.AuthState;
+import io.mandate.server.meter.Quoted;
+import io.mandate.server.raft.Replica;
+import io.mandate.server.raft.StateMachineListener;
+import io.mandate.server.raft.identity.DiskRepair;
+import io.mandate.server.raft.identity.DurableProperties;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code high-water}: a second copy of the two numbers that a forced start must know even if it cannot read
+ * the entries that set them. Without the lead of the revision clock tokens would fall, and without the version of the
+ * users the store could come back open to all. The file exists only once a store has had a lead or authentication, and
+ * is written in the background after each change. Thread-safe.
+ */
+final class HighWaterMarks {
+    private static final Logger LOG = LoggerFactory.getLogger(HighWaterMarks.class);
+    private static final String LEAD = "lead";
+    private static final String AUTH_VERSION = "auth-version";
+
+    private final Path file;
+    private final Map<String, String> marks = new ConcurrentHashMap<>();
+    private Map<String, String> written;
+    private boolean closed;
+
+    /** Reads the marks of a directory; there are none if the file is missing or damaged. */
+    HighWaterMarks(Path directory) {
+        this.file = directory.resolve(DiskRepair.HIGH_WATER);
+        this.written = DurableProperties.readIfWhole(file);
+        marks.putAll(written);
+    }
+
+    /** The largest lead of any group's revision clock. */
+    long lead() {
+        return mark(LEAD);
+    }
+
+    /** The largest {@link AuthState#version} since authentication was first enabled; 0 before. */
+    long authVersion() {
+        return mark(AUTH_VERSION);
+    }
+
+    private long mark(String name) {
+        return Long.parseLong(marks.getOrDefault(name, "0"));
+    }
+
+    /** The lead of a keyspace, also of one that 1230f2af has restored without recording it. */
+    static long leadOf(Keyspace keyspace) {
+        return keyspace.revisionClock().covering(keyspace.revision(), 0).lead();
+    }
+
+    /** Follows a replica that has not started yet. */
+    void follow(Replica replica, Executor background) {
+        replica.addListener(new StateMachineListener() {
+            private long authVersion;
+
+            @Override
+            public void applied(long term, List<Applied> batch) {
+                AuthState auth = replica.keyspace().auth();
+                if (auth.version() != authVersion && (auth.isEnabled() || marks.containsKey(AUTH_VERSION))) {
+                    authVersion = auth.version();
+                    raise(AUTH_VERSION, authVersion, background);
+                }
+            }
+
+            /** A leap of the revision is reported in this way too. */
+            @Override
+            public void restored() {
+                raise(LEAD, leadOf(replica.keyspace()), background);
+                applied(0, List.of());
+            }
+        });
+    }
+
+    private void raise(String name, long value, Executor background) {
+        if (value > mark(name)) {
+            marks.merge(name, Long.toString(value), (old, next) -> Long.parseLong(old) > value ? old : next);
+            try {
+                background.execute(this::write);
+            } catch (RejectedExecutionException stopping) {
+                // Closing writes the file.
+            }
+        }
+    }
+
+    private synchronized void write() {
+        Map<String, String> present = Map.copyOf(marks);
+        if (!closed && !present.equals(written)) {
+            try {
+                DurableProperties.write(file, present);
+                written = present;
+            } catch (UncheckedIOException failed) {
+                LOG.warn("high-water-not-saved cause={}", Quoted.of(failed.getMessage()));
+            }
+        }
+    }
+
+    /** Nothing is written after this: the directory may be another disk's by then. */
+    synchronized void close() {
+        write();
+        closed = true;
+    }
+}
