@@ -3,6 +3,7 @@ package io.mandate.server.raft.snapshot;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.raft.Message;
 import io.mandate.raft.Snapshot;
+import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.snapshot.SnapshotFiles.Loaded;
@@ -88,7 +89,13 @@ final class LeaderSnapshots {
     private void tell(Consumer<Message> started, SnapshotReceiver.Arrival arrival) {
         Snapshot snapshot = arrival.stored().snapshot();
         received.put(snapshot, arrival.stored());
-        started.accept(new Message.SnapshotReceived(arrival.sender(), self, arrival.term(), snapshot));
+        try {
+            started.accept(new Message.SnapshotReceived(arrival.sender(), self, arrival.term(), snapshot));
+        } catch (IdentityException ofAnotherHistory) {
+            // A forced start would take the file for this member's latest state.
+            SnapshotFiles.delete(arrival.stored().file());
+            throw ofAnotherHistory;
+        }
     }
 
     void forgetReceived() {
