@@ -53,6 +53,7 @@ public final class RaftCore {
     private final Promises promises;
     private final Receiver receiver;
     private final ElectionTiming timing;
+    private final FirstWords firstWords;
     private long nowNanos;
     private Ballot ballot;
     private Role role;
@@ -86,6 +87,7 @@ public final class RaftCore {
         this.random = random;
         this.nowNanos = nowNanos;
         this.timing = new ElectionTiming(options, random, nowNanos);
+        this.firstWords = new FirstWords(options.electionTimeoutNanos(), nowNanos);
         this.log = new RaftLog(snapshot, entries, options.memoryBytesMax());
         this.outbox = new Outbox(log);
         this.ballot = ballot;
@@ -133,6 +135,9 @@ public final class RaftCore {
             throw new IllegalArgumentException("member " + self + " got a message to " + message.to());
         }
         receiver.receive(message);
+        if (!(message instanceof Reminder) && firstWords.heard(message.from()) && role instanceof Candidate candidate) {
+            count(candidate.poll());
+        }
     }
 
     /**
@@ -223,6 +228,7 @@ public final class RaftCore {
 
     /** There is a new connection to a member. Without a leader that hastens an election, unless one is under way. */
     public void connected(long member) {
+        firstWords.connected(member);
         if (role instanceof Candidate candidate) {
             candidate.pollOf(false).ifPresent(election -> election.reconnected(member));
         }
@@ -244,6 +250,7 @@ public final class RaftCore {
         if (role.leader() == member) {
             standSoon(member);
         }
+        firstWords.died(member);
     }
 
     /**
@@ -519,6 +526,7 @@ public final class RaftCore {
         }
         if (leader != Ballot.NOBODY) {
             timing.leaderFound(nowNanos);
+            firstWords.end();
             reads.leaderChanged();
         }
         Follower follower = new Follower(leader, timing.nextWaitNanos(nowNanos), nowNanos);
@@ -555,10 +563,10 @@ public final class RaftCore {
     void count(Poll poll) {
         Configuration members = log.configuration();
         if (poll.isWon(members)) {
-            if (poll.isPreVote()) {
-                stand(Purpose.ELECTION);
-            } else {
+            if (!poll.isPreVote()) {
                 lead();
+            } else if (!firstWords.areAwaited(members, nowNanos)) {
+                stand(Purpose.ELECTION);
             }
         } else if (poll.isLost(members)) {
             follow(ballot.term(), Ballot.NOBODY);
@@ -573,6 +581,7 @@ public final class RaftCore {
             // Every voter has agreed, so none has a longer log, or counts a vote that this member has forgotten.
             setDoubt(Position.ZERO);
         }
+        firstWords.end();
         role = new Leader(this, options, log, promises, self, ballot.term());
         reads.leaderChanged();
     }

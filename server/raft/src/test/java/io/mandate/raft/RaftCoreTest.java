@@ -391,6 +391,27 @@ class RaftCoreTest {
     }
 
     @Test
+    void aMemberThatHasJustStartedBeginsNoElectionBeforeEachVoterThatRunsCouldRemindIt() {
+        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY));
+        member.connected(2);
+        member.connected(3);
+        elect(member, 2);
+        assertThat(member.term()).isEqualTo(2);
+        member.receive(new VoteResponse(3, 1, 2, true, false));
+        assertThat(member.term()).isEqualTo(3);
+    }
+
+    @Test
+    void aVoterThatStaysSilentDelaysTheFirstElectionByFiveTimeoutsAtMost() {
+        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY));
+        member.connected(3);
+        member.advanceTo(5 * SECOND);
+        turn(member);
+        member.receive(new VoteResponse(2, 1, 2, true, true));
+        assertThat(member.term()).isEqualTo(3);
+    }
+
+    @Test
     void aLeaderThatLacksACommittedEntryEndsTheMemberBeforeItsLogChanges() {
         RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY));
         member.recallAcknowledgedByAll(new Position(2, 2));
