@@ -15,6 +15,23 @@ public record History(long firstRevision, List<LogEntry> log, List<ClientOperati
         operations = List.copyOf(operations);
     }
 
+    /** Returns the part that a log which has ended early can judge: without the answers of later revisions. */
+    public History upToEndOfLog() {
+        long last = log.isEmpty() ? firstRevision - 1 : log.get(log.size() - 1).revision();
+        return new History(
+                firstRevision,
+                log,
+                operations.stream()
+                        .filter(operation -> revisionOf(operation) <= last)
+                        .toList());
+    }
+
+    private static long revisionOf(ClientOperation operation) {
+        return operation instanceof ClientOperation.Write write
+                ? write.revision()
+                : ((ClientOperation.Read) operation).revision();
+    }
+
     /** The verdict of {@link HistoryChecker}. */
     public List<Violation> violations() {
         return HistoryChecker.check(log, firstRevision, operations);

@@ -52,6 +52,18 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void logThatEndsEarlyJudgesTheAnswersUpToItsEnd() {
+        log.remove(2);
+        assertThat(rules()).contains(Rule.LOST_ACKNOWLEDGEMENT);
+        assertThat(new History(2, log, operations).upToEndOfLog().violations()).isEmpty();
+
+        operations.add(applied(K, 14, Write.UNCONDITIONAL, 3, 150, 160));
+        assertThat(new History(2, log, operations).upToEndOfLog().violations())
+                .extracting(Violation::rule)
+                .contains(Rule.LOST_ACKNOWLEDGEMENT);
+    }
+
+    @Test
     void lostAcknowledgementIsConvicted() {
         operations.add(applied(K, 14, Write.UNCONDITIONAL, 4, 150, 160));
         assertThat(rules()).contains(Rule.LOST_ACKNOWLEDGEMENT);

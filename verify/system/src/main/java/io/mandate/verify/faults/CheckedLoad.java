@@ -2,6 +2,7 @@ package io.mandate.verify.faults;
 
 import io.mandate.verify.history.History;
 import io.mandate.verify.process.ProcessCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +11,9 @@ import java.util.List;
  * history begins with the first write.
  */
 public final class CheckedLoad implements AutoCloseable {
+    /** So many large values make the ballast of 52 MB. */
+    public static final int BALLAST_PARTS = Ballast.PARTS;
+
     private final List<GroupLoad> groups = new ArrayList<>();
 
     /**
@@ -50,12 +54,30 @@ public final class CheckedLoad implements AutoCloseable {
         return groups.stream().allMatch(group -> group.hasAcknowledgedSince(nanos));
     }
 
-    /** Compacts each group as far as its watch has come, which must lose no event by that. */
-    public void compact() {
-        groups.forEach(GroupLoad::compact);
+    /**
+     * Compacts each group as far as its watch has come, which must lose no event by that. Returns whether that was done
+     * in time.
+     */
+    public boolean compact(Duration timeout) {
+        return groups.stream().allMatch(group -> group.compact(timeout));
     }
 
-    /** Ends the load. All nodes must run. */
+    /** Writes one large value to the first group, and returns whether that was acknowledged in time. */
+    public boolean writeBallast(int part, Duration timeout) {
+        return groups.get(0).ballast().write(part, timeout);
+    }
+
+    /** Returns whether each group acknowledges a write in time, to a client that waits for slow disks. */
+    public boolean takesWrites(Duration timeout) {
+        return groups.stream().allMatch(group -> group.ballast().probe(timeout));
+    }
+
+    /** After {@link #stopAndCheck}: how many bytes of the large values were read back intact. */
+    public long ballastBytes() {
+        return groups.get(0).ballastBytes();
+    }
+
+    /** Ends the load. It is a failure if a node does not answer. */
     public Result stopAndCheck() {
         groups.forEach(GroupLoad::stop);
         List<History> histories = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.mandate.verify.faults;
 
 import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
 import io.mandate.etcdapi.CompactionRequest;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.RangeRequest;
@@ -10,6 +11,7 @@ import io.mandate.verify.history.History;
 import io.mandate.verify.history.KeyVersion;
 import io.mandate.verify.history.LogEntry;
 import io.mandate.verify.process.ClusterNode;
+import io.mandate.verify.process.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,6 +27,7 @@ final class GroupLoad implements AutoCloseable {
     private static final long FIRST_REVISION = 2;
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration PAUSE_AFTER_ERROR = Duration.ofMillis(100);
     private static final long REQUEST_SECONDS_MAX = 20;
     private static final long PRESENT_REVISION = 0;
 
@@ -40,8 +43,10 @@ final class GroupLoad implements AutoCloseable {
     private final HistoryWatch live;
     private final Workload workload;
     private final Transfers transfers;
+    private final Ballast ballast;
     private final List<ClientOperation> operations = new ArrayList<>();
     private long compacted = FIRST_REVISION - 1;
+    private long ballastBytes;
 
     GroupLoad(GroupStore store, Workload.Load load, boolean oldReads, long seed) {
         this.store = store;
@@ -50,7 +55,17 @@ final class GroupLoad implements AutoCloseable {
         // Resumes at another node if this one is the first to fail.
         this.live = HistoryWatch.start(store, store.awaitLeader(), FIRST_REVISION);
         this.workload = Workload.start(store, load, oldReads, seed);
-        this.transfers = new Transfers(store, keys, seed);
+        this.transfers = new Transfers(store, keys, load.operationsPerSecondMax(), seed);
+        this.ballast = new Ballast(store, keys);
+    }
+
+    Ballast ballast() {
+        return ballast;
+    }
+
+    /** How much of the ballast the check has found intact. */
+    long ballastBytes() {
+        return ballastBytes;
     }
 
     long acknowledged() {
@@ -65,31 +80,65 @@ final class GroupLoad implements AutoCloseable {
         return live.streams();
     }
 
-    void compact() {
+    /** Returns whether it was done in time. A change of leader fails a compaction, so it is repeated. */
+    boolean compact(Duration timeout) {
         long revision = live.revision();
-        if (revision > compacted) {
-            compacted = revision;
-            kv(store.channel(store.awaitLeader()))
-                    .compact(
-                            CompactionRequest.newBuilder().setRevision(revision).build());
+        if (revision <= compacted) {
+            return true;
         }
+        compacted = revision;
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        for (int node = 0; deadlineNanos - System.nanoTime() > 0; node = (node + 1) % store.size()) {
+            try {
+                kv(store.channel(node))
+                        .compact(CompactionRequest.newBuilder()
+                                .setRevision(revision)
+                                .build());
+                return true;
+            } catch (StatusRuntimeException failed) {
+                // An earlier attempt has had its effect.
+                if (String.valueOf(failed.getMessage()).contains("has been compacted")) {
+                    return true;
+                }
+                Pause.of(PAUSE_AFTER_ERROR);
+            }
+        }
+        return false;
     }
 
     void stop() {
         operations.addAll(workload.stop());
         operations.addAll(transfers.stop());
+        operations.addAll(ballast.operations());
     }
 
+    /** If the cluster does not answer, that is a failure, and what the clients have seen is judged all the same. */
     History check(Consumer<String> failures) {
-        transfers.check(failures);
-        long lastRevision = readEveryKey();
-        List<LogEntry> log = live.awaitRevision(lastRevision, CATCH_UP_TIMEOUT);
+        long lastRevision;
+        List<LogEntry> log;
+        try {
+            lastRevision = readEveryKey();
+            log = live.awaitRevision(lastRevision, CATCH_UP_TIMEOUT);
+        } catch (IllegalStateException | StatusRuntimeException unanswered) {
+            failures.accept("NOT_FINISHED: the last read or its watch has failed: " + unanswered);
+            transfers.check(failures);
+            History history = new History(FIRST_REVISION, live.entries(), operations);
+            history.upToEndOfLog().violations().forEach(violation -> failures.accept(violation.toString()));
+            return history;
+        }
         History history = new History(FIRST_REVISION, log, operations);
         history.violations().forEach(violation -> failures.accept(violation.toString()));
-        checkRepeatedWatch(log, lastRevision, failures);
-        if (!log.isEmpty()) {
-            checkNodes(log, log.get(log.size() - 1).revision(), failures);
+        try {
+            transfers.readOnceMore();
+            checkRepeatedWatch(log, lastRevision, failures);
+            if (!log.isEmpty()) {
+                ballastBytes = ballast.check(log, failures);
+                checkNodes(log, log.get(log.size() - 1).revision(), failures);
+            }
+        } catch (IllegalStateException | StatusRuntimeException unanswered) {
+            failures.accept("NOT_FINISHED: the nodes could not be compared with the log: " + unanswered);
         }
+        transfers.check(failures);
         return history;
     }
 

@@ -19,11 +19,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch of a group's whole keyspace. Whenever its stream breaks, it resumes at another node, after the last revision
- * that it received. It collects the log by which a history is checked, and keeps all events unchecked. Thread-safe.
+ * A watch of all keys of a group but the {@link Ballast}. Whenever its stream breaks, it resumes at another node, after
+ * the last revision that it received. It collects the log by which a history is checked, and keeps all events
+ * unchecked. Thread-safe.
  */
 final class HistoryWatch implements AutoCloseable {
-    private static final ByteString WHOLE_STORE = ByteString.copyFrom(new byte[] {0});
+    private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
     private static final long RESUME_PAUSE_MILLIS = 50;
 
     private final GroupStore store;
@@ -77,6 +78,11 @@ final class HistoryWatch implements AutoCloseable {
         return List.copyOf(entries);
     }
 
+    /** All entries so far. */
+    synchronized List<LogEntry> entries() {
+        return List.copyOf(entries);
+    }
+
     /** The revision of the latest event. */
     synchronized long revision() {
         return lastRevision;
@@ -110,8 +116,8 @@ final class HistoryWatch implements AutoCloseable {
         requests = stream;
         stream.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
-                        .setKey(WHOLE_STORE)
-                        .setRangeEnd(WHOLE_STORE)
+                        .setKey(FIRST_KEY)
+                        .setRangeEnd(Ballast.PREFIX)
                         .setStartRevision(lastRevision + 1))
                 .build());
     }

@@ -35,21 +35,25 @@ final class Transfers implements AutoCloseable {
     private static final int ACCOUNTS = 5;
     private static final int CLIENTS = 2;
     private static final int AMOUNT_MAX = 100;
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final int REQUESTS_PER_TURN = 2;
+    private static final long PAUSE_MILLIS_MIN = 50;
 
     /** Above the values of the {@link Workload}. */
     private final AtomicLong uniqueValues = new AtomicLong(1L << 40);
 
     private final GroupStore store;
     private final int keys;
+    private final Duration pause;
     private final Queue<ClientOperation> history = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable String> torn = new AtomicReference<>();
     private final List<CompletableFuture<Void>> clients = new ArrayList<>();
     private volatile boolean stopping;
 
-    Transfers(GroupStore store, int keys, long seed) {
+    Transfers(GroupStore store, int keys, long requestsPerSecondMax, long seed) {
         this.store = store;
         this.keys = keys;
+        this.pause = Duration.ofMillis(
+                Math.max(PAUSE_MILLIS_MIN, 1_000L * CLIENTS * REQUESTS_PER_TURN / requestsPerSecondMax));
         SplittableRandom seeds = new SplittableRandom(seed);
         for (int client = 0; client < CLIENTS; client++) {
             SplittableRandom random = seeds.split();
@@ -61,7 +65,7 @@ final class Transfers implements AutoCloseable {
 
     private void run(SplittableRandom random) {
         while (!stopping) {
-            Pause.of(PAUSE);
+            Pause.of(pause);
             try {
                 transfer(readAll(kv(random)), kv(random), random);
             } catch (StatusRuntimeException unanswered) {
@@ -146,8 +150,11 @@ final class Transfers implements AutoCloseable {
         return List.copyOf(history);
     }
 
-    void check(Consumer<String> failures) {
+    void readOnceMore() {
         readAll(KVGrpc.newBlockingStub(store.channel(store.awaitLeader())).withDeadlineAfter(1, TimeUnit.MINUTES));
+    }
+
+    void check(Consumer<String> failures) {
         if (torn.get() != null) {
             failures.accept("TRANSACTION_TORN: the balances " + torn.get() + " do not add up to 0");
         }
