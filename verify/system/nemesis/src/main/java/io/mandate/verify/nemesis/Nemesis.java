@@ -4,6 +4,7 @@ import io.mandate.verify.nemesis.application.Applications;
 import io.mandate.verify.nemesis.application.Changes;
 import io.mandate.verify.nemesis.application.Soak;
 import io.mandate.verify.nemesis.cluster.Clusters;
+import io.mandate.verify.nemesis.cluster.Size;
 import io.mandate.verify.nemesis.report.Report;
 import io.mandate.verify.nemesis.report.Simulations;
 import io.mandate.verify.nemesis.rig.Seeds;
@@ -32,7 +33,13 @@ public final class Nemesis {
 
     private static List<Result> run(Path results, Path scratch, String command, List<String> words) throws Exception {
         return switch (command) {
-            case "clusters" -> Clusters.run(words.get(0), seeds(words), results, scratch);
+            case "clusters" ->
+                Clusters.run(
+                        words.get(0),
+                        seeds(words),
+                        words.contains("large") ? Size.LARGE : Size.SMALL,
+                        results,
+                        scratch);
             case "applications" ->
                 words.get(0).startsWith(Changes.NAME)
                         ? Changes.run(words.get(0), seeds(words), results, scratch)

@@ -17,22 +17,46 @@ final class Disk implements AutoCloseable {
 
     private final Path image;
     private final Path root;
+    private final Path savedImage;
+    private boolean attached;
 
     Disk(Path image, Path root) {
         this.image = image;
         this.root = root;
-        run("mkdir", "-p", root);
+        this.savedImage = Path.of(image + ".saved");
         format();
     }
 
     private void format() {
         run("truncate", "--size", SIZE, image);
         run("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "lazy_itable_init=1,lazy_journal_init=1", image);
-        mount();
+        attach();
     }
 
-    private void mount() {
+    void attach() {
+        run("mkdir", "-p", root);
         run("mount", "-o", "loop,noinit_itable", image, root);
+        attached = true;
+    }
+
+    /** Leaves an empty directory in its place. No process may use the disk. */
+    void detach() {
+        run("umount", root);
+        attached = false;
+    }
+
+    /** Copies the disk at one moment, as a snapshot of a volume does. The node may run. */
+    void saveImage() {
+        freeze();
+        run("cp", "--sparse=always", image, savedImage);
+        thaw();
+    }
+
+    /** No process may use the disk. */
+    void restoreImage() {
+        detach();
+        run("mv", savedImage, image);
+        attach();
     }
 
     /** Every write and fsync waits until {@link #thaw}. */
@@ -51,8 +75,8 @@ final class Disk implements AutoCloseable {
 
     /** Replays the journal, as after a boot. No process may use the disk. */
     void remount() {
-        run("umount", root);
-        mount();
+        detach();
+        attach();
     }
 
     /** Puts an empty disk in its place. No process may use it. */
@@ -108,12 +132,16 @@ final class Disk implements AutoCloseable {
 
     /** A process that waits for a frozen disk cannot be killed. */
     void thawIfFrozen() {
-        attempt("fsfreeze", "--unfreeze", root);
+        if (attached) {
+            attempt("fsfreeze", "--unfreeze", root);
+        }
     }
 
     @Override
     public void close() {
-        run("umount", root);
-        run("rm", image);
+        if (attached) {
+            detach();
+        }
+        run("rm", "-f", image, savedImage);
     }
 }

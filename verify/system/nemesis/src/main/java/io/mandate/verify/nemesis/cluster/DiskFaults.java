@@ -4,7 +4,6 @@ import static io.mandate.testkit.Eventually.holdsWithin;
 
 import io.mandate.verify.nemesis.cluster.Fault.Injected;
 import io.mandate.verify.process.Pause;
-import io.mandate.verify.process.ProcessCluster;
 import java.time.Duration;
 import java.util.List;
 
@@ -70,12 +69,7 @@ final class DiskFaults {
         testbed.journal.note("flipped a bit in " + place);
         return () -> {
             victim.node().launch();
-            try {
-                victim.node().awaitReady(ProcessCluster.READY_TIMEOUT);
-            } catch (IllegalStateException damaged) {
-                testbed.journal.found("OPERATOR_NEEDED: after a flipped bit in " + place + ", " + damaged.getMessage());
-                Operator.replace(testbed, victim).heal();
-            }
+            Operator.replaceUnlessBack(testbed, victim, "a flipped bit in " + place);
             return true;
         };
     }
@@ -88,14 +82,15 @@ final class DiskFaults {
         return losePower(testbed.machines);
     }
 
-    /** The processes stand still first, so that none of them learns of it. */
+    /** The processes run until their disks are gone, so that a write can be interrupted. */
+    static void cutPower(List<Machine> machines) {
+        machines.parallelStream().forEach(machine -> machine.disk().cutOff());
+        machines.parallelStream().forEach(machine -> machine.node().kill9());
+        machines.forEach(machine -> machine.disk().remount());
+    }
+
     private static Injected losePower(List<Machine> machines) {
-        machines.parallelStream().forEach(machine -> machine.process().suspend());
-        for (Machine machine : machines) {
-            machine.disk().cutOff();
-            machine.node().kill9();
-            machine.disk().remount();
-        }
+        cutPower(machines);
         return () -> {
             machines.forEach(machine -> machine.node().launch());
             return true;

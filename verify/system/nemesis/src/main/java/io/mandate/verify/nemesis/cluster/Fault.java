@@ -2,41 +2,57 @@ package io.mandate.verify.nemesis.cluster;
 
 /** What the nemesis can do. {@code docs/internals/nemesis.md} says how, and what shows that it has fired. */
 enum Fault {
-    MINORITY_CUT_OFF(Layer.AROUND, Spares.MAJORITY, NetworkFaults::cutOffMinority),
-    NO_MAJORITY(Layer.AROUND, Spares.NOBODY, NetworkFaults::leaveNoMajority),
-    BRIDGE(Layer.AROUND, Spares.MAJORITY, NetworkFaults::bridge),
-    CANNOT_CALL(Layer.AROUND, Spares.MAJORITY, NetworkFaults::cutOutgoing),
-    CANNOT_BE_CALLED(Layer.AROUND, Spares.MAJORITY, NetworkFaults::cutIncoming),
-    PACKETS_LOST(Layer.AROUND, Spares.NOBODY, NetworkFaults::lose),
-    PACKETS_DELAYED(Layer.AROUND, Spares.MAJORITY, NetworkFaults::delay),
-    CLOCK_JUMPS(Layer.AROUND, Spares.MAJORITY, ProcessFaults::jumpClock),
+    MINORITY_CUT_OFF(Layer.AROUND, Strikes.NO_NODE, NetworkFaults::cutOffMinority),
+    NO_MAJORITY(Layer.AROUND, Strikes.NO_NODE, NetworkFaults::leaveNoMajority),
+    BRIDGE(Layer.AROUND, Strikes.NO_NODE, NetworkFaults::bridge),
+    CANNOT_CALL(Layer.AROUND, Strikes.VICTIM, NetworkFaults::cutOutgoing),
+    CANNOT_BE_CALLED(Layer.AROUND, Strikes.VICTIM, NetworkFaults::cutIncoming),
+    PACKETS_LOST(Layer.AROUND, Strikes.ALL, NetworkFaults::lose),
+    PACKETS_DELAYED(Layer.AROUND, Strikes.NO_NODE, NetworkFaults::delay),
+    CLOCK_JUMPS(Layer.AROUND, Strikes.NO_NODE, ProcessFaults::jumpClock),
 
-    KILL_ONE(Layer.NODE, Spares.MAJORITY, ProcessFaults::killOne),
-    KILL_ALL(Layer.NODE, Spares.NOBODY, ProcessFaults::killAll),
-    PAUSE(Layer.NODE, Spares.MAJORITY, ProcessFaults::pause),
-    PROCESSOR_STARVED(Layer.NODE, Spares.MAJORITY, ProcessFaults::starve),
-    DISK_SLOW(Layer.NODE, Spares.MAJORITY, DiskFaults::slowDown),
-    DISK_HANGS(Layer.NODE, Spares.MAJORITY, DiskFaults::hang),
-    DISK_FAILS(Layer.NODE, Spares.MAJORITY, DiskFaults::fail),
-    DISK_FULL(Layer.NODE, Spares.MAJORITY, DiskFaults::fill),
-    BIT_FLIPPED(Layer.NODE, Spares.MAJORITY, DiskFaults::flipBit),
-    POWER_LOST_BY_ONE(Layer.NODE, Spares.MAJORITY, DiskFaults::losePowerOfOne),
-    POWER_LOST_BY_ALL(Layer.NODE, Spares.NOBODY, DiskFaults::losePowerOfAll),
+    KILL_ONE(Layer.NODE, Strikes.VICTIM, ProcessFaults::killOne),
+    KILL_ALL(Layer.NODE, Strikes.ALL, ProcessFaults::killAll),
+    PAUSE(Layer.NODE, Strikes.VICTIM, ProcessFaults::pause),
+    PROCESSOR_STARVED(Layer.NODE, Strikes.VICTIM, ProcessFaults::starve),
+    DISK_SLOW(Layer.NODE, Strikes.VICTIM, DiskFaults::slowDown),
+    DISK_HANGS(Layer.NODE, Strikes.VICTIM, DiskFaults::hang),
+    DISK_FAILS(Layer.NODE, Strikes.VICTIM, DiskFaults::fail),
+    DISK_FULL(Layer.NODE, Strikes.VICTIM, DiskFaults::fill),
+    BIT_FLIPPED(Layer.NODE, Strikes.VICTIM, DiskFaults::flipBit),
+    POWER_LOST_BY_ONE(Layer.NODE, Strikes.VICTIM, DiskFaults::losePowerOfOne),
+    POWER_LOST_BY_ALL(Layer.NODE, Strikes.ALL, DiskFaults::losePowerOfAll),
 
-    MEMBER_REPLACED(Layer.OPERATOR, Spares.MAJORITY, Operator::replace),
-    ROLLING_UPGRADE(Layer.OPERATOR, Spares.MAJORITY, Operator::upgrade);
+    MEMBER_REPLACED(Layer.OPERATOR, Strikes.VICTIM, Operator::replace),
+    ROLLING_UPGRADE(Layer.OPERATOR, Strikes.NO_NODE, Operator::upgrade),
 
-    /** A pair has a fault around the nodes and one in them. An operator works alone. */
+    // Only large plans have the faults from here on.
+    LINKS_SLOW(Layer.AROUND, Strikes.NO_NODE, NetworkFaults::throttle),
+
+    BACKUP_HANGS(Layer.SEQUENCE, Strikes.ALL, SlowSequences::hangBackups),
+    TRANSFER_INTERRUPTED(Layer.SEQUENCE, Strikes.ALL, SlowSequences::interruptTransfer),
+    ALL_DISKS_SLOW(Layer.SEQUENCE, Strikes.ALL, SlowSequences::slowDownDisks),
+    SLOW_DISKS_LOSE_LEADER(Layer.SEQUENCE, Strikes.ALL, SlowSequences::killLeaderOfSlowDisks),
+    OLD_IMAGE(Layer.SEQUENCE, Strikes.ALL, VolumeSequences::restoreOne),
+    STAGGERED_IMAGES(Layer.SEQUENCE, Strikes.ALL, VolumeSequences::restoreAll),
+    VOLUME_FORGOTTEN(Layer.SEQUENCE, Strikes.ALL, VolumeSequences::forgetVolume),
+    ONLY_COPY_FORGOTTEN(Layer.SEQUENCE, Strikes.ALL, VolumeSequences::forgetOnlyCopy),
+    ONE_LATE_AFTER_POWER_LOSS(Layer.SEQUENCE, Strikes.ALL, VolumeSequences::losePowerAndOneNode);
+
+    /** A pair has a fault around the nodes and one in them. The others come alone. */
     enum Layer {
         AROUND,
         NODE,
-        OPERATOR
+        OPERATOR,
+        /** Steps on three nodes, which write the large values and demand progress themselves. */
+        SEQUENCE
     }
 
-    /** Who must go on with the work while this fault alone lasts. */
-    enum Spares {
-        MAJORITY,
-        NOBODY
+    /** The nodes of which no work is expected while the fault lasts. A partition tells the {@link Harm} its links. */
+    enum Strikes {
+        NO_NODE,
+        VICTIM,
+        ALL
     }
 
     /** A fault that lasts. */
@@ -50,18 +66,23 @@ enum Fault {
     }
 
     final Layer layer;
-    final Spares spares;
+    private final Strikes strikes;
 
     @SuppressWarnings("ImmutableEnumChecker") // A static method.
     private final Injection injection;
 
-    Fault(Layer layer, Spares spares, Injection injection) {
+    Fault(Layer layer, Strikes strikes, Injection injection) {
         this.layer = layer;
-        this.spares = spares;
+        this.strikes = strikes;
         this.injection = injection;
     }
 
     Injected inject(Testbed testbed, Machine victim) {
+        if (strikes == Strikes.ALL) {
+            testbed.harm.strikeAll();
+        } else if (strikes == Strikes.VICTIM) {
+            testbed.harm.strike(victim.index());
+        }
         return injection.begin(testbed, victim);
     }
 }

@@ -1,5 +1,6 @@
 package io.mandate.verify.nemesis.cluster;
 
+import static io.mandate.verify.nemesis.rig.Programs.attempt;
 import static io.mandate.verify.nemesis.rig.Programs.run;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -21,6 +23,13 @@ final class Network {
     private static final String CHAIN = "ip filter FORWARD";
 
     private static final Pattern COUNTED = Pattern.compile("counter packets [1-9]");
+
+    private static final Pattern COUNTED_BYTES = Pattern.compile("counter packets \\d+ bytes (\\d+)");
+
+    /** 8 MB a second to each node, with a queue of 50 ms. */
+    private static final String SLOW_RATE = "64mbit";
+
+    private static final int SLOW_QUEUE_BYTES = 400_000;
 
     private Network() {}
 
@@ -89,6 +98,24 @@ final class Network {
     /** Hands all packets to the program that serves queue 0. Some kernels have no queue for nftables itself. */
     void queue() {
         run("iptables-nft", "--append", "FORWARD", "--jump", "NFQUEUE", "--queue-num", 0);
+    }
+
+    /** Sends all packets through a slow class of their link. The clients' packets have no class, and pass it by. */
+    void throttle() {
+        for (int node = 0; node < NODES_MAX; node++) {
+            String link = namespace(node);
+            attempt("tc", "qdisc", "del", "dev", link, "root");
+            run("tc", "qdisc", "add", "dev", link, "root", "handle", "1:", "htb");
+            run("tc", "class", "add", "dev", link, "parent", "1:", "classid", "1:1", "htb", "rate", SLOW_RATE);
+            run("tc", "qdisc", "add", "dev", link, "parent", "1:1", "bfifo", "limit", SLOW_QUEUE_BYTES);
+        }
+        run("nft", "add rule " + CHAIN + " counter meta priority set 1:1");
+    }
+
+    /** How many bytes the first rule has met. */
+    long bytes() {
+        Matcher counted = COUNTED_BYTES.matcher(run("nft", "list chain " + CHAIN));
+        return counted.find() ? Long.parseLong(counted.group(1)) : 0;
     }
 
     /** Removes all rules, and returns whether one of them has met a packet. */

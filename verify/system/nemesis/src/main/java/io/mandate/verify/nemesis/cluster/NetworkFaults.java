@@ -34,6 +34,7 @@ final class NetworkFaults {
 
     private static Injected separate(Testbed testbed, List<Integer> one, List<Integer> other) {
         testbed.journal.note("cut between " + machines(testbed, one) + " and " + machines(testbed, other));
+        testbed.harm.separate(one, other);
         testbed.workshop.network().separate(one, other);
         return testbed.workshop.network()::heal;
     }
@@ -64,6 +65,11 @@ final class NetworkFaults {
     private static Injected drop(Testbed testbed, String match) {
         testbed.journal.note("dropping " + match);
         testbed.workshop.network().drop(match);
+        return testbed.workshop.network()::heal;
+    }
+
+    static Injected throttle(Testbed testbed, Machine unused) {
+        testbed.workshop.network().throttle();
         return testbed.workshop.network()::heal;
     }
 

@@ -4,10 +4,12 @@ import static io.mandate.testkit.Eventually.holdsWithin;
 
 import io.grpc.StatusRuntimeException;
 import io.mandate.etcdapi.ClusterGrpc;
+import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.Member;
 import io.mandate.etcdapi.MemberAddRequest;
 import io.mandate.etcdapi.MemberListRequest;
 import io.mandate.etcdapi.MemberRemoveRequest;
+import io.mandate.etcdapi.MoveLeaderRequest;
 import io.mandate.verify.nemesis.cluster.Fault.Injected;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.ProcessCluster;
@@ -28,7 +30,7 @@ final class Operator {
             Machine machine = testbed.machines.get(index);
             testbed.journal.note("upgrading " + machine);
             machine.node().stop(ProcessCluster.STOP_TIMEOUT);
-            machine.install(testbed.workshop.subject().binary());
+            machine.install(testbed.workshop.subject().binary(Size.SMALL));
             testbed.cluster.restart(index);
         }
         return () -> true;
@@ -60,6 +62,42 @@ final class Operator {
             node.launch("--initial-cluster-state", "existing");
             return true;
         };
+    }
+
+    /** It is a finding if the started node does not become healthy by itself. The run goes on with a new member. */
+    static void replaceUnlessBack(Testbed testbed, Machine machine, String cause) {
+        try {
+            machine.node().awaitReady(ProcessCluster.READY_TIMEOUT);
+        } catch (IllegalStateException stuck) {
+            testbed.journal.found("OPERATOR_NEEDED: after " + cause + ", " + stuck.getMessage());
+            replace(testbed, machine).heal();
+        }
+    }
+
+    static void moveLeader(Testbed testbed, Machine next) {
+        ProcessCluster cluster = testbed.cluster;
+        repeat("make " + next + " the leader", () -> {
+            int leader = cluster.awaitLeader();
+            if (leader != next.index()) {
+                MaintenanceGrpc.newBlockingStub(cluster.node(leader).channel())
+                        .withDeadlineAfter(REQUEST_SECONDS_MAX, TimeUnit.SECONDS)
+                        .moveLeader(MoveLeaderRequest.newBuilder()
+                                .setTargetID(
+                                        cluster.status(next.index()).getHeader().getMemberId())
+                                .build());
+            }
+            return leader == next.index();
+        });
+    }
+
+    /** A node that has joined anew is healthy before it votes, and the next fault could then leave no majority. */
+    static void awaitAllVoters(Testbed testbed) {
+        repeat(
+                "see every node as a voter",
+                () -> members(testbed).memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                                .filter(member -> !member.getIsLearner())
+                                .count()
+                        == testbed.machines.size());
     }
 
     /** A change of members is refused while a leader is new, and its answer may be lost. */

@@ -1,32 +1,42 @@
 package io.mandate.verify.nemesis.cluster;
 
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The plan of one seed: a fault alone, and then two pairs. Successive seeds begin with each fault in turn.
+ * The plan of one seed: a fault alone, and then pairs. Successive seeds begin with each fault in turn.
  *
  * @param rounds each with the faults that last at the same time, in the order in which they begin and end
  */
-record Scenario(long seed, int nodes, int groups, List<List<Fault>> rounds) {
+record Scenario(long seed, Size size, int nodes, int groups, List<List<Fault>> rounds) {
+    static final List<Fault> SMALL_FAULTS = List.copyOf(EnumSet.range(Fault.MINORITY_CUT_OFF, Fault.ROLLING_UPGRADE));
+
+    /** Without those that etcd cannot have, or does not meet in its preallocated files. */
+    static final List<Fault> LARGE_FAULTS = List.copyOf(EnumSet.complementOf(
+            EnumSet.of(Fault.CLOCK_JUMPS, Fault.DISK_FULL, Fault.MEMBER_REPLACED, Fault.ROLLING_UPGRADE)));
+
     private static final int PAIRS = 2;
     private static final int SEVERAL_GROUPS = 4;
 
+    static Scenario of(long seed, Size size, Subject subject) {
+        return size == Size.LARGE ? large(seed) : small(seed, subject);
+    }
+
     /** A seed has the same plan for every subject, without the faults and groups that the subject cannot have. */
-    static Scenario of(long seed, Subject subject) {
+    private static Scenario small(long seed, Subject subject) {
         SplittableRandom random = new SplittableRandom(seed);
         int nodes = random.nextInt(3) == 0 ? Network.NODES_MAX : 3;
         int groups = random.nextInt(3) == 0 && subject != Subject.ETCD ? SEVERAL_GROUPS : 1;
         List<List<Fault>> rounds = new ArrayList<>();
-        List<Fault> all = List.of(Fault.values());
-        rounds.add(List.of(all.get(Math.floorMod(seed - 1, all.size()))));
+        rounds.add(List.of(inTurn(SMALL_FAULTS, seed - 1)));
         for (int pair = 0; pair < PAIRS; pair++) {
             rounds.add(List.of(any(random, Fault.Layer.AROUND), any(random, Fault.Layer.NODE)));
         }
         return new Scenario(
                 seed,
+                Size.SMALL,
                 nodes,
                 groups,
                 rounds.stream()
@@ -35,11 +45,26 @@ record Scenario(long seed, int nodes, int groups, List<List<Fault>> rounds) {
                         .toList());
     }
 
+    /** These plans are few, so the faults of the pair come in turn too, and change their partners after each turn. */
+    private static Scenario large(long seed) {
+        List<Fault> around = only(LARGE_FAULTS, Fault.Layer.AROUND);
+        Fault inNode = inTurn(only(LARGE_FAULTS, Fault.Layer.NODE), seed - 1 + Math.floorDiv(seed - 1, around.size()));
+        Fault sequence = inTurn(only(LARGE_FAULTS, Fault.Layer.SEQUENCE), seed - 1);
+        return new Scenario(
+                seed, Size.LARGE, 3, 1, List.of(List.of(sequence), List.of(inTurn(around, seed - 1), inNode)));
+    }
+
+    private static Fault inTurn(List<Fault> faults, long turn) {
+        return faults.get(Math.floorMod(turn, faults.size()));
+    }
+
     private static Fault any(SplittableRandom random, Fault.Layer layer) {
-        List<Fault> faults = Arrays.stream(Fault.values())
-                .filter(fault -> fault.layer == layer)
-                .toList();
+        List<Fault> faults = only(SMALL_FAULTS, layer);
         return faults.get(random.nextInt(faults.size()));
+    }
+
+    private static List<Fault> only(List<Fault> faults, Fault.Layer layer) {
+        return faults.stream().filter(fault -> fault.layer == layer).toList();
     }
 
     /** Whether the cluster begins with the latest release. */

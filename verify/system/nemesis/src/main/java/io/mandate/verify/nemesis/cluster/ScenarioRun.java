@@ -16,14 +16,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Runs one scenario: starts a cluster and its clients, injects and heals the faults, and judges what is left. */
 final class ScenarioRun {
-    private static final int WRITERS = 12;
     private static final int KEYS = 40;
-    private static final long OPERATIONS_PER_SECOND = 300;
     private static final long ACKNOWLEDGED_FLOOR = 300;
+    private static final long LARGE_BYTES_FLOOR = 50_000_000;
 
     /** A round lasts for two to five election timeouts. */
     private static final int ROUND_MILLIS_MIN = 2_000;
@@ -34,9 +34,6 @@ final class ScenarioRun {
     private static final int LEAD_MILLIS_MIN = 300;
 
     private static final int LEAD_MILLIS_MAX = 1_500;
-
-    /** Twenty election timeouts: this judges whether a cluster recovers, and not how fast. */
-    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(20);
 
     private final Scenario scenario;
     private final Path directory;
@@ -54,11 +51,13 @@ final class ScenarioRun {
     /** The journal, the histories and the nodes' logs are left in the directory. */
     void run(Workshop workshop) throws IOException {
         journal.note("seed " + scenario.seed() + ": " + scenario);
+        result.add("seed", scenario.seed());
+        scenario.rounds().stream().flatMap(List::stream).forEach(fault -> result.add("faults", fault));
         try (Testbed testbed = new Testbed(workshop, scenario, directory, journal)) {
             try {
                 loadAndHurt(testbed);
             } catch (RuntimeException stuck) {
-                journal.found("NOT_FINISHED: " + stuck);
+                notFinished(stuck);
             }
         }
     }
@@ -67,16 +66,17 @@ final class ScenarioRun {
         testbed.cluster.nodes().forEach(ClusterNode::launch);
         testbed.awaitAllReady();
         LeaseHolders holders = new LeaseHolders(testbed.cluster, journal, scenario.seed());
+        Size size = scenario.size();
         try (CheckedLoad load = CheckedLoad.start(
-                testbed.cluster, scenario.groups(), WRITERS, KEYS, OPERATIONS_PER_SECOND, scenario.seed())) {
-            requireProgress(load, "at the start");
-            for (List<Fault> round : scenario.rounds()) {
-                load.compact();
-                runRound(testbed, load, round);
-            }
-            holdsWithin(PROGRESS_TIMEOUT, () -> load.acknowledged() >= ACKNOWLEDGED_FLOOR);
+                testbed.cluster, scenario.groups(), size.writers, KEYS, size.operationsPerSecond, scenario.seed())) {
+            testbed.serve(load);
+            boolean finished = runRounds(testbed, load);
             holders.close();
             judge(load.stopAndCheck());
+            result.add("bytes", load.ballastBytes());
+            if (!finished) {
+                return;
+            }
             result.add("renewals", holders.requireAllEnded());
         } finally {
             holders.close();
@@ -86,30 +86,61 @@ final class ScenarioRun {
         if (acknowledged < ACKNOWLEDGED_FLOOR || renewals == 0) {
             result.gap("only " + acknowledged + " writes and " + renewals + " renewals were acknowledged");
         }
+        if (size == Size.LARGE && result.sum("bytes") < LARGE_BYTES_FLOOR) {
+            result.gap("only " + result.sum("bytes") + " bytes were read back");
+        }
     }
 
-    private void runRound(Testbed testbed, CheckedLoad load, List<Fault> round) {
+    /** Returns whether all rounds were run. The history of a scenario that is stuck may show why, so it is judged. */
+    private boolean runRounds(Testbed testbed, CheckedLoad load) {
+        try {
+            testbed.clients().requireProgress("at the start");
+            for (List<Fault> round : scenario.rounds()) {
+                testbed.clients().compact("before " + round);
+                runRound(testbed, round);
+            }
+            if (scenario.size() == Size.SMALL) {
+                holdsWithin(Clients.PROGRESS_TIMEOUT, () -> load.acknowledged() >= ACKNOWLEDGED_FLOOR);
+            }
+            return true;
+        } catch (RuntimeException stuck) {
+            notFinished(stuck);
+            testbed.endFaults();
+            return false;
+        }
+    }
+
+    private void notFinished(RuntimeException stuck) {
+        journal.found("NOT_FINISHED: " + stuck);
+        journal.note("that was thrown at " + Arrays.toString(stuck.getStackTrace()));
+    }
+
+    private void runRound(Testbed testbed, List<Fault> round) {
+        boolean keepsOwnTime = round.get(0).layer == Fault.Layer.SEQUENCE;
         List<Machine> victims = round.stream().map(fault -> victim(testbed)).toList();
         long fromNanos = System.nanoTime();
         List<Fault.Injected> injected = new ArrayList<>();
+        testbed.harm.clear();
         for (int i = 0; i < round.size(); i++) {
-            Pause.of(Duration.ofMillis(testbed.random.nextInt(LEAD_MILLIS_MIN, LEAD_MILLIS_MAX)));
+            Pause.of(Duration.ofMillis(keepsOwnTime ? 0 : testbed.random.nextInt(LEAD_MILLIS_MIN, LEAD_MILLIS_MAX)));
             journal.note(round.get(i) + " begins at " + victims.get(i));
             injected.add(round.get(i).inject(testbed, victims.get(i)));
         }
-        Pause.of(Duration.ofMillis(testbed.random.nextInt(ROUND_MILLIS_MIN, ROUND_MILLIS_MAX)));
-        boolean spared = round.size() == 1 && round.get(0).spares == Fault.Spares.MAJORITY;
+        Pause.of(Duration.ofMillis(keepsOwnTime ? 0 : testbed.random.nextInt(ROUND_MILLIS_MIN, ROUND_MILLIS_MAX)));
+        boolean spared = testbed.harm.sparesMajority();
         if (spared) {
-            requireProgress(load, "during " + round);
-        } else {
+            testbed.clients().requireProgress("during " + round);
+        }
+        if (!spared || round.size() > 1) {
             fromNanos = System.nanoTime();
         }
         for (int i = 0; i < round.size(); i++) {
             journal.healed(round.get(i), injected.get(i).heal());
         }
         testbed.awaitAllReady();
-        requireProgress(load, "after " + round);
+        testbed.clients().requireProgress("after " + round);
         outages.add(Outage.of(round, fromNanos));
+        Operator.awaitAllVoters(testbed);
     }
 
     /** In two cases of three a leader. */
@@ -117,16 +148,6 @@ final class ScenarioRun {
         int any = testbed.random.nextInt(scenario.nodes());
         int group = testbed.random.nextInt(scenario.groups());
         return testbed.machines.get(testbed.random.nextInt(3) == 0 ? any : testbed.cluster.awaitLeader(group));
-    }
-
-    private void requireProgress(CheckedLoad load, String when) {
-        long nowNanos = System.nanoTime();
-        if (holdsWithin(PROGRESS_TIMEOUT, () -> load.hasAcknowledgedSince(nowNanos))) {
-            journal.note("every group takes writes " + when);
-        } else {
-            journal.found(
-                    "NO_PROGRESS: a group acknowledged no write for " + PROGRESS_TIMEOUT.toSeconds() + " s " + when);
-        }
     }
 
     private void judge(CheckedLoad.Result checked) throws IOException {

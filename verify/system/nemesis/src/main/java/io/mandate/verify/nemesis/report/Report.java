@@ -1,5 +1,7 @@
 package io.mandate.verify.nemesis.report;
 
+import io.mandate.verify.nemesis.cluster.Comparison;
+import io.mandate.verify.nemesis.cluster.Size;
 import io.mandate.verify.report.Plot;
 import io.mandate.verify.report.Series;
 import io.mandate.verify.report.Table;
@@ -36,7 +38,10 @@ public final class Report {
     /** Returns the results that judge this build: not those of etcd, the release and other libraries. */
     public static List<Result> write(Path results, Path docs) throws IOException {
         Report report = new Report(results);
-        Map<String, List<Result>> clusters = report.runs("clusters", SERVERS);
+        Map<String, List<Result>> clusters = report.runs(Size.SMALL.directory, SERVERS);
+        Map<String, List<Result>> large = report.runs(Size.LARGE.directory, SERVERS);
+        List<Result> largeOfThisBuild = large.getOrDefault("mandate", List.of());
+        Comparison comparison = new Comparison(largeOfThisBuild, large.getOrDefault("etcd", List.of()));
         Map<String, List<Result>> guarded = report.runs("applications", GUARDED);
         Map<String, List<Result>> early = report.runs("applications", EARLY);
         Map<String, List<Result>> unguarded = report.runs("applications", UNGUARDED);
@@ -53,6 +58,8 @@ public final class Report {
                 Map.entry("builds", report.builds()),
                 Map.entry("clusters", Tables.clusters(clusters)),
                 Map.entry("cluster-faults", Tables.fired(clusters)),
+                Map.entry("large-clusters", Tables.clusters(large)),
+                Map.entry("side-by-side", comparison.plans()),
                 Map.entry("guarded", Tables.guarded(guarded)),
                 Map.entry("unguarded", Tables.corrupted(applications)),
                 Map.entry("application-faults", Tables.fired(applications)),
@@ -75,7 +82,7 @@ public final class Report {
         Files.writeString(docs.resolve("images/recovery-of-clusters.svg"), recoveries(clusters));
         Files.writeString(docs.resolve("images/recovery-of-applications.svg"), recoveries(applications));
         return Stream.of(
-                        List.of(clusters.getOrDefault("mandate", List.of()), mistakes, fuzz, soak),
+                        List.of(clusters.getOrDefault("mandate", List.of()), largeOfThisBuild, mistakes, fuzz, soak),
                         guarded.values(),
                         early.values(),
                         simulations.values())

@@ -36,6 +36,12 @@ public final class Journal {
         result.found(finding);
     }
 
+    /** The work has stood still at a step at which the plan allows that. */
+    public void waited(String when) {
+        note("no write is acknowledged " + when + ", which the plan allows");
+        result.add("waited", when);
+    }
+
     /** A fault has ended. Its scenario is void unless it has fired. */
     public void healed(Enum<?> fault, boolean fired) {
         note(fault + " has ended");

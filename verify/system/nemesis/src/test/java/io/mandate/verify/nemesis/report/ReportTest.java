@@ -55,6 +55,27 @@ class ReportTest {
     }
 
     @Test
+    void showsTheLargePlansThatBothServersHaveRunSideBySide() throws IOException {
+        Files.createDirectory(docs.resolve("images"));
+        for (String run : List.of("mandate/seed-5", "mandate/seed-6", "etcd/seed-5")) {
+            Result.once(results.resolve("large-clusters/" + run), (result, directory) -> {
+                result.add("seed", run.replaceAll("\\D", ""))
+                        .add("faults", "OLD_IMAGE")
+                        .add("bytes", 52_428_800);
+                if (run.startsWith("mandate")) {
+                    result.found("NO_PROGRESS: for 20 s");
+                }
+            });
+        }
+
+        assertThat(Report.write(results, docs)).hasSize(2);
+        assertThat(docs.resolve("verification.md"))
+                .content()
+                .contains("| 5 | OLD_IMAGE | NO_PROGRESS, 52 MB | passed, 52 MB | FINDING: only etcd recovers |")
+                .doesNotContain("| 6 | OLD_IMAGE");
+    }
+
+    @Test
     void runsWithEarlyTakeOverJudgeTheBuildAndCountOverlaps() throws IOException {
         Files.createDirectory(docs.resolve("images"));
         Result.once(
