@@ -273,11 +273,16 @@ public final class Keyspace {
      *
      * <p>Keys take up to {@link #HEAP_BYTES_PER_SIZE_BYTE_MAX} times {@link #sizeBytes}. The rest is not in that size:
      * 56 bytes for a lease and 176 more if it has several keys, 96 for a session, and up to 1.75 times the bound of
-     * kept answers. Not counted are 1 MB that every keyspace may take, and what a collector wastes around large arrays.
-     * References are taken to be compressed; with 8 bytes each, small keys take up to 1.5 times as much.
+     * kept answers. Not counted are 1 MB that every keyspace may take. References are taken to be compressed; with 8
+     * bytes each, small keys take up to 1.5 times as much.
      */
     public long heapBytes() {
         return state.heapBytes();
+    }
+
+    /** The part of {@link #heapBytes} that a collector may leave empty around keys above {@link Bytes#PIECE_BYTES}. */
+    public long keyPaddingBytes() {
+        return state.keyPaddingBytes();
     }
 
     /** The size of the answers kept for retries, as {@link AnswerRules#keptBytesMax} counts it. Writer only. */

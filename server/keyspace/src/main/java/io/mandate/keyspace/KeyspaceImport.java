@@ -43,7 +43,7 @@ public final class KeyspaceImport {
         builder.addVersion(
                 Version.put(
                         older == null ? put.key().sharedArray() : older.key(),
-                        put.value().sharedArray(),
+                        put.value(),
                         put.modRevision(),
                         put.createRevision(),
                         put.version(),

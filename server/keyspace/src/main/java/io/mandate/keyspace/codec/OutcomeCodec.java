@@ -124,6 +124,6 @@ public final class OutcomeCodec {
     }
 
     private static KeyValue keyValue(Source in) {
-        return new KeyValue(in.bytes(), in.bytes(), in.number(), in.number(), in.number(), in.number());
+        return new KeyValue(in.bytes(), in.value(), in.number(), in.number(), in.number(), in.number());
     }
 }

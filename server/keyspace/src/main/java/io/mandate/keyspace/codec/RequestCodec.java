@@ -183,7 +183,7 @@ public final class RequestCodec {
 
     private static TxnOperation.Put put(Source in) {
         Bytes key = in.bytes();
-        Bytes value = in.bytes();
+        Bytes value = in.value();
         int bits = in.octet();
         if (bits > 7) {
             throw in.malformed("the flags of a put are " + bits);

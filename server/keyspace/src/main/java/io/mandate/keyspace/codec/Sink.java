@@ -27,7 +27,17 @@ public abstract class Sink {
     }
 
     public final void bytes(Bytes bytes) {
-        bytes(bytes.sharedArray());
+        if (bytes.hasPieces()) {
+            number(bytes.size());
+            bytes.sharedPieces().forEach(this::piece);
+        } else {
+            bytes(bytes.sharedArray());
+        }
+    }
+
+    /** Writes a piece of a large value. It never changes, so a sink may keep it instead of a copy. */
+    protected void piece(byte[] piece) {
+        octets(piece);
     }
 
     final void flag(boolean flag) {

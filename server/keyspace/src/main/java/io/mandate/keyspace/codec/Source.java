@@ -67,6 +67,11 @@ public final class Source {
         return Bytes.owning(array());
     }
 
+    /** Reads a value, into pieces if it is large. */
+    public Bytes value() {
+        return Bytes.inPieces(length(), (offset, piece) -> buffer.get(piece));
+    }
+
     String text() {
         return new String(array(), StandardCharsets.UTF_8);
     }

@@ -34,23 +34,29 @@ public class Version {
     }
 
     private final byte[] key;
-    private final byte @Nullable [] value;
+
+    /** Null for a tombstone, the array of a small value, or the {@link Bytes} of one in pieces. */
+    private final @Nullable Object value;
 
     @SuppressWarnings("UnusedVariable") // read through OLDER
     private @Nullable Version older;
 
     private final long modRevision;
 
-    private Version(byte[] key, byte @Nullable [] value, long modRevision, @Nullable Version older) {
+    private Version(byte[] key, @Nullable Bytes value, long modRevision, @Nullable Version older) {
         this.key = key;
-        this.value = value != null && value.length == 0 ? Bytes.EMPTY.sharedArray() : value;
+        this.value = value == null ? null : stored(value.inPieces());
         this.modRevision = modRevision;
         this.older = older;
     }
 
+    private static Object stored(Bytes value) {
+        return value.hasPieces() ? value : value.sharedArray();
+    }
+
     public static Version put(
             byte[] key,
-            byte[] value,
+            Bytes value,
             long modRevision,
             long createRevision,
             long version,
@@ -79,8 +85,16 @@ public class Version {
     }
 
     /** The value; empty for a tombstone. */
-    public final byte[] value() {
-        return value == null ? Bytes.EMPTY.sharedArray() : value;
+    public final Bytes value() {
+        if (value instanceof byte[] array) {
+            return Bytes.owning(array);
+        }
+        return value == null ? Bytes.EMPTY : (Bytes) value;
+    }
+
+    /** The size of the value. */
+    public final int valueBytes() {
+        return value instanceof byte[] array ? array.length : value().size();
     }
 
     public final long modRevision() {
@@ -126,23 +140,22 @@ public class Version {
     }
 
     public final long sizeBytes() {
-        return (long) OVERHEAD_BYTES + key.length + (value == null ? 0 : value.length);
+        return (long) OVERHEAD_BYTES + key.length + valueBytes();
     }
 
     /** The heap of this object, its value and its reference in history. The versions of a key share the rest. */
     public final long heapBytes() {
         int fields = (this instanceof Rewritten ? 2 * Long.BYTES : 0) + (leaseId() == 0 ? 0 : Long.BYTES);
-        return HeapBytes.TOMBSTONE + fields + HeapBytes.array(value().length);
+        return HeapBytes.TOMBSTONE + fields + HeapBytes.value(valueBytes());
     }
 
     /** The heap of the key and its entry in the index. */
     public final long keyHeapBytes() {
-        return HeapBytes.SKIP_LIST_ENTRY + HeapBytes.array(key.length);
+        return HeapBytes.SKIP_LIST_ENTRY + HeapBytes.array(key.length) + HeapBytes.padding(key.length);
     }
 
     public final KeyValue toKeyValue() {
-        return new KeyValue(
-                Bytes.owning(key), Bytes.owning(value()), createRevision(), modRevision, version(), leaseId());
+        return new KeyValue(Bytes.owning(key), value(), createRevision(), modRevision, version(), leaseId());
     }
 
     public final KeyValue toKeyOnly() {
@@ -174,7 +187,7 @@ public class Version {
     private static final class Leased extends Version {
         private final long leaseId;
 
-        Leased(byte[] key, byte[] value, long modRevision, @Nullable Version older, long leaseId) {
+        Leased(byte[] key, Bytes value, long modRevision, @Nullable Version older, long leaseId) {
             super(key, value, modRevision, older);
             this.leaseId = leaseId;
         }
@@ -190,12 +203,7 @@ public class Version {
         private final long version;
 
         Rewritten(
-                byte[] key,
-                byte[] value,
-                long modRevision,
-                @Nullable Version older,
-                long createRevision,
-                long version) {
+                byte[] key, Bytes value, long modRevision, @Nullable Version older, long createRevision, long version) {
             super(key, value, modRevision, older);
             this.createRevision = createRevision;
             this.version = version;
@@ -217,7 +225,7 @@ public class Version {
 
         RewrittenLeased(
                 byte[] key,
-                byte[] value,
+                Bytes value,
                 long modRevision,
                 @Nullable Version older,
                 long createRevision,

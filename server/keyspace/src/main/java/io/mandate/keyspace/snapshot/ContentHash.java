@@ -15,7 +15,7 @@ public final class ContentHash implements RecordSink {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long PRIME = 0x9e3779b97f4a7c15L;
 
-    private final Sink.Growing record = new Sink.Growing();
+    private final RecordBuffer record = new RecordBuffer();
     private final IntPredicate types;
     private boolean included;
     private boolean ordered;
@@ -34,7 +34,7 @@ public final class ContentHash implements RecordSink {
     @Override
     public Sink start(int type) {
         included = types.test(type);
-        record.clear();
+
         record.octet(type);
         ordered = type != SnapshotFormat.LEASE && type != SnapshotFormat.SESSION && type != SnapshotFormat.ANSWER;
         return record;
@@ -42,10 +42,10 @@ public final class ContentHash implements RecordSink {
 
     @Override
     public void end() {
+        long hash = hashAndDrop();
         if (!included) {
             return;
         }
-        long hash = hash(record.written());
         if (ordered) {
             chain = mix(chain * PRIME + hash);
         } else {
@@ -57,18 +57,21 @@ public final class ContentHash implements RecordSink {
         return mix(chain ^ mix(sum + PRIME));
     }
 
-    private static long hash(ByteBuffer bytes) {
-        byte[] array = bytes.array();
-        int position = bytes.arrayOffset() + bytes.position();
-        int end = position + bytes.remaining();
-        long hash = bytes.remaining() * PRIME;
-        for (; position + Long.BYTES <= end; position += Long.BYTES) {
-            hash = mix(hash ^ (long) LONGS.get(array, position));
-        }
+    private long hashAndDrop() {
+        long hash = record.size() * PRIME;
+        do {
+            ByteBuffer bytes = record.front.written();
+            int whole = bytes.remaining() - bytes.remaining() % Long.BYTES;
+            for (int offset = 0; offset < whole; offset += Long.BYTES) {
+                hash = mix(hash ^ (long) LONGS.get(bytes.array(), bytes.position() + offset));
+            }
+            record.front.drop(whole);
+        } while (record.advance());
         long rest = 0;
-        for (; position < end; position++) {
-            rest = rest << 8 | (array[position] & 0xff);
+        for (ByteBuffer bytes = record.front.written(); bytes.hasRemaining(); ) {
+            rest = rest << 8 | (bytes.get() & 0xff);
         }
+        record.front.clear();
         return mix(hash ^ rest);
     }
 

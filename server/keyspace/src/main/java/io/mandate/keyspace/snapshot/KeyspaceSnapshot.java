@@ -53,14 +53,14 @@ public final class KeyspaceSnapshot implements AutoCloseable {
                     .array());
         }
         int payloadMax = SnapshotFormat.FRAME_BYTES_MAX - SnapshotFormat.FRAME_HEADER_BYTES;
-        while (recordsLeft && frames.pending.size() < payloadMax) {
-            if (!records.step(frames)) {
+        while (recordsLeft && frames.pending.front.size() < payloadMax) {
+            if (!frames.pending.advance() && !records.step(frames)) {
                 recordsLeft = false;
                 frames.start(SnapshotFormat.END).number(frames.records);
                 frames.end();
             }
         }
-        int size = Math.min(payloadMax, frames.pending.size());
+        int size = Math.min(payloadMax, frames.pending.front.size());
         return size == 0 ? Optional.empty() : Optional.of(frame(size));
     }
 
@@ -96,32 +96,37 @@ public final class KeyspaceSnapshot implements AutoCloseable {
 
     private byte[] frame(int size) {
         byte[] chunk = new byte[SnapshotFormat.FRAME_HEADER_BYTES + size];
-        ByteBuffer payload =
-                frames.pending.written().limit(frames.pending.written().position() + size);
+        ByteBuffer payload = frames.pending
+                .front
+                .written()
+                .limit(frames.pending.front.written().position() + size);
         ByteBuffer.wrap(chunk)
                 .putInt(size)
                 .putInt(SnapshotFormat.checksum(frameNumber++, payload))
                 .put(payload);
-        frames.pending.drop(size);
+        frames.pending.front.drop(size);
         return chunk;
     }
 
     /** Collects records, which are divided into frames. */
     private static final class Frames implements RecordSink {
-        private final Sink.Growing pending = new Sink.Growing();
+        private final RecordBuffer pending = new RecordBuffer();
         private int place;
         private long records;
 
         @Override
         public Sink start(int type) {
-            place = pending.reserveInt();
+            while (pending.advance()) {
+                // the rest of the record before
+            }
+            place = pending.front.reserveInt();
             pending.octet(type);
             return pending;
         }
 
         @Override
         public void end() {
-            pending.setInt(place, pending.size() - place - Integer.BYTES);
+            pending.front.setInt(place, pending.size() - place - Integer.BYTES);
             records++;
         }
     }

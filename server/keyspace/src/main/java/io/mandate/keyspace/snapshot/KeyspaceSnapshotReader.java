@@ -38,13 +38,16 @@ public final class KeyspaceSnapshotReader {
     private boolean ended;
     private boolean countersOnly;
 
+    /** The rest of a record that is only counted, and has not arrived yet. */
+    private int skippedBytes;
+
     public KeyspaceSnapshotReader(KeyspaceLimits limits) {
         this.state = new StateBuilder(limits);
         frame.limit(SnapshotFormat.PREAMBLE_BYTES);
     }
 
     /**
-     * Creates a reader that checks all frames of a snapshot and the number of its records, in the memory of one record.
+     * Creates a reader that checks all frames of a snapshot and the number of its records, in the memory of two frames.
      * The state that it builds has the revisions and the applied index, and no content.
      */
     public static KeyspaceSnapshotReader ofCountersOnly() {
@@ -142,7 +145,9 @@ public final class KeyspaceSnapshotReader {
             throw malformed("the checksum of frame " + frameNumber + " is wrong");
         }
         frameNumber++;
-        records.octets(payload);
+        int skipped = Math.min(skippedBytes, payload.remaining());
+        skippedBytes -= skipped;
+        records.octets(payload.position(payload.position() + skipped));
         while (records.size() >= Integer.BYTES) {
             ByteBuffer pending = records.written();
             int size = pending.getInt();
@@ -150,6 +155,11 @@ public final class KeyspaceSnapshotReader {
                 throw malformed("a record has the length " + size);
             }
             if (pending.remaining() < size) {
+                if (countersOnly && header != null && size > SnapshotFormat.FRAME_BYTES_MAX) {
+                    skippedBytes = size - pending.remaining();
+                    records.clear();
+                    recordCount++;
+                }
                 return;
             }
             record(new Source(pending.limit(pending.position() + size), "snapshot record"));
@@ -214,7 +224,7 @@ public final class KeyspaceSnapshotReader {
         return tombstone
                 ? Version.tombstone(sharedKey, modRevision, older)
                 : Version.put(
-                        sharedKey, in.array(), modRevision, modRevision - in.number(), in.number(), in.number(), older);
+                        sharedKey, in.value(), modRevision, modRevision - in.number(), in.number(), in.number(), older);
     }
 
     private void end(long count) {

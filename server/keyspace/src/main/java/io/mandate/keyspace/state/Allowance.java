@@ -49,7 +49,7 @@ public final class Allowance {
 
     /** Counts a key-value; returns whether the answer is still within the bound. */
     boolean take(Version version, boolean keyOnly) {
-        leftBytes -= (long) keyValueBytes + version.key().length + (keyOnly ? 0 : version.value().length);
+        leftBytes -= (long) keyValueBytes + version.key().length + (keyOnly ? 0 : version.valueBytes());
         return !isExceeded();
     }
 

@@ -35,7 +35,7 @@ final class Changes {
         long bytes = 0;
         for (long position = first; position < end; position++) {
             Version change = Objects.requireNonNull(state.history.at(position));
-            bytes += change.isTombstone() ? 0 : (long) change.key().length + change.value().length;
+            bytes += change.isTombstone() ? 0 : (long) change.key().length + change.valueBytes();
         }
         return bytes;
     }

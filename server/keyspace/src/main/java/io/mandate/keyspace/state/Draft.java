@@ -85,9 +85,7 @@ final class Draft extends TxnBranches.Executor {
             return answerTooLarge();
         }
         long revision = baseRevision + 1;
-        byte[] value = current != null && put.ignoreValue()
-                ? current.value()
-                : put.value().sharedArray();
+        Bytes value = current != null && put.ignoreValue() ? current.value() : put.value();
         long leaseId = current != null && put.ignoreLease() ? current.leaseId() : put.leaseId();
         state.index.push(staged(Version.put(
                 head == null ? key : head.key(),

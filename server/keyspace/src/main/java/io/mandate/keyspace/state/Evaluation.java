@@ -2,7 +2,6 @@ package io.mandate.keyspace.state;
 
 import io.mandate.keyspace.api.Compare;
 import io.mandate.keyspace.index.Version;
-import java.util.Arrays;
 
 /** Evaluates compares at one revision. */
 public final class Evaluation {
@@ -27,8 +26,7 @@ public final class Evaluation {
             case CREATE_REVISION -> Long.compare(version.createRevision(), compare.number());
             case MOD_REVISION -> Long.compare(version.modRevision(), compare.number());
             case LEASE -> Long.compare(version.leaseId(), compare.number());
-            case VALUE ->
-                Arrays.compareUnsigned(version.value(), compare.value().sharedArray());
+            case VALUE -> version.value().compareTo(compare.value());
         };
         return related(order, compare);
     }

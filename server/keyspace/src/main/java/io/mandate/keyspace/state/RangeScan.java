@@ -178,7 +178,7 @@ public final class RangeScan {
             case VERSION -> Comparator.comparingLong(Version::version);
             case CREATE_REVISION -> Comparator.comparingLong(Version::createRevision);
             case MOD_REVISION -> Comparator.comparingLong(Version::modRevision);
-            case VALUE -> Comparator.comparing(Version::value, Arrays::compareUnsigned);
+            case VALUE -> Comparator.comparing(Version::value);
         };
     }
 

@@ -39,7 +39,7 @@ public final class ReadSize implements TxnOperation.Handler<Boolean> {
     private boolean staysSmall(KeyRange range) {
         for (Version head : state.index.heads(range)) {
             keys++;
-            bytes += head.value().length;
+            bytes += head.valueBytes();
             if (keys > KEYS_MAX || bytes > BYTES_MAX) {
                 return false;
             }

@@ -54,6 +54,7 @@ public final class State {
     private volatile RevisionClock revisionClock = RevisionClock.INITIAL;
     private volatile long compactedTombstoneBytes;
     private volatile long heapBytes;
+    private volatile long keyPaddingBytes;
     private long grants;
     private long keysHeapBytes;
     private long authHeapBytes;
@@ -99,6 +100,10 @@ public final class State {
 
     public long heapBytes() {
         return heapBytes;
+    }
+
+    public long keyPaddingBytes() {
+        return keyPaddingBytes;
     }
 
     /** The size of the answers that are kept for retries. Writer only. */
@@ -261,6 +266,9 @@ public final class State {
         countIfTombstone(version, -1);
         sizes(sizeBytes - version.sizeBytes(), sizeInUseBytes);
         keysHeapBytes -= version.heapBytes() + (withKey ? version.keyHeapBytes() : 0);
+        if (withKey) {
+            countPadding(version, -1);
+        }
         publishHeapBytes();
     }
 
@@ -273,6 +281,14 @@ public final class State {
         if (oldest.isTombstone()) {
             long bytes = compactedTombstoneBytes + sign * oldest.sizeBytes();
             compactedTombstoneBytes = bytes;
+        }
+    }
+
+    private void countPadding(Version first, int sign) {
+        long padding = HeapBytes.padding(first.key().length);
+        if (padding > 0) {
+            long bytes = keyPaddingBytes + sign * padding;
+            keyPaddingBytes = bytes;
         }
     }
 
@@ -351,6 +367,9 @@ public final class State {
         long created = (version.isTombstone() ? 0L : 1L) - (replaced == null ? 0L : 1L);
         long keyBytes = older == null ? version.keyHeapBytes() : 0;
         keysHeapBytes += sign * (version.heapBytes() + keyBytes + created * HeapBytes.TOMBSTONE);
+        if (older == null) {
+            countPadding(version, sign);
+        }
     }
 
     private static long leaseBefore(Version version) {

@@ -97,7 +97,8 @@ public final class Quota implements StateMachineListener {
      * all else, and the tombstones that a delete of the smallest keys would need, they may take half as much again.
      */
     private boolean exceedsMemory(Keyspace keyspace, long moreBytes) {
-        return keyspace.sizeInQuotaBytes() + (long) LEASE_BYTES * keyspace.leaseCount() + moreBytes > shareBytes
+        long besideBytes = (long) LEASE_BYTES * keyspace.leaseCount() + keyspace.keyPaddingBytes();
+        return keyspace.sizeInQuotaBytes() + besideBytes + moreBytes > shareBytes
                 || heapBytes(keyspace) + moreBytes > heapBytesMax;
     }
 

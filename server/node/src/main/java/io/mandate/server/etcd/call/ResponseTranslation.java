@@ -21,6 +21,12 @@ public final class ResponseTranslation {
     private ResponseTranslation() {}
 
     public static ByteString wire(Bytes bytes) {
+        if (bytes.hasPieces()) {
+            // Joins the pieces without a copy, whatever the name says.
+            return ByteString.copyFrom(bytes.sharedPieces().stream()
+                    .map(UnsafeByteOperations::unsafeWrap)
+                    .toList());
+        }
         return bytes.isEmpty() ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(bytes.sharedArray());
     }
 

@@ -62,7 +62,7 @@ public final class RequestTranslation {
     TxnOperation.Put put(PutRequest request) {
         return checked(new TxnOperation.Put(
                 bytes(request.getKey()),
-                bytes(request.getValue()),
+                value(request.getValue()),
                 request.getLease(),
                 request.getPrevKv(),
                 request.getIgnoreValue(),
@@ -152,6 +152,15 @@ public final class RequestTranslation {
 
     private static KeyRange keys(ByteString key, ByteString end) {
         return new KeyRange(bytes(key), bytes(end));
+    }
+
+    private static Bytes value(ByteString value) {
+        return value.size() <= Bytes.PIECE_BYTES
+                ? bytes(value)
+                : Bytes.inPieces(
+                        value.size(),
+                        (offset, piece) ->
+                                value.substring(offset, offset + piece.length).copyTo(piece, 0));
     }
 
     static Bytes bytes(ByteString bytes) {

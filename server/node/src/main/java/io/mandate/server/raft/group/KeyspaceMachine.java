@@ -118,7 +118,7 @@ final class KeyspaceMachine {
                 install(keyspace); // the revision has leapt without events
             }
         }
-        overgrown = keyspace.sizeInQuotaBytes() > dataBytesMax
+        overgrown = isAboveShare()
                 && requests.stream().anyMatch(request -> request.command().growsData());
         return outcomes;
     }
@@ -149,12 +149,16 @@ final class KeyspaceMachine {
      * Deletions and compactions alone never make it wait.
      */
     boolean mustTrimFirst() {
-        overgrown &= keyspace.sizeInQuotaBytes() > dataBytesMax;
+        overgrown &= isAboveShare();
         if (overgrown && keyspace.trimmedRevision() >= keyspace.compactedRevision()) {
             overgrown = false;
             memory.requireRoomFor(keyspace.sizeBytes(), groups);
         }
         return overgrown;
+    }
+
+    private boolean isAboveShare() {
+        return keyspace.sizeInQuotaBytes() + keyspace.keyPaddingBytes() > dataBytesMax;
     }
 
     /** Tells the listeners what was applied. */

@@ -1,0 +1,52 @@
+package io.mandate.keyspace.snapshot;
+
+import io.mandate.keyspace.codec.Sink;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/** Takes records without copying their large values: the pieces join the written bytes one at a time. */
+final class RecordBuffer extends Sink {
+    /** The bytes that can be read. */
+    final Sink.Growing front = new Sink.Growing();
+
+    private final Queue<byte[]> behind = new ArrayDeque<>();
+    private int behindBytes;
+
+    int size() {
+        return front.size() + behindBytes;
+    }
+
+    /** Adds some more of what was written to the front; returns false if all is there. */
+    boolean advance() {
+        byte[] next = behind.poll();
+        if (next != null) {
+            behindBytes -= next.length;
+            front.octets(next);
+        }
+        return next != null;
+    }
+
+    @Override
+    public void octet(int octet) {
+        if (behindBytes == 0) {
+            front.octet(octet);
+        } else {
+            piece(new byte[] {(byte) octet});
+        }
+    }
+
+    @Override
+    public void octets(byte[] array) {
+        if (behindBytes == 0) {
+            front.octets(array);
+        } else {
+            piece(array);
+        }
+    }
+
+    @Override
+    protected void piece(byte[] piece) {
+        behind.add(piece);
+        behindBytes += piece.length;
+    }
+}
