@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.grpc.Context;
 import io.grpc.Detachable;
@@ -116,9 +117,15 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
         stream.readNBytes(bytes, 0, length);
         int fields = fields(CodedInputStream.newInstance(bytes), prototype().getDescriptorForType(), 0);
         counted.accept(fields);
-        return fields > fieldsMax
-                ? tooManyFields(fieldsMax)
-                : prototype().getParserForType().parseFrom(bytes);
+        if (fields > fieldsMax) {
+            return tooManyFields(fieldsMax);
+        }
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+        // A large value is not copied. A stream's messages are, because a small part of one may be kept for long.
+        in.enableAliasing(method.getMethodDescriptor().getType().clientSendsOneMessage());
+        Message request = prototype().getParserForType().parseFrom(in);
+        in.checkLastTagWas(0);
+        return request;
     }
 
     private Message prototype() {

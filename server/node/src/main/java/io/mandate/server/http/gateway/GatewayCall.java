@@ -35,6 +35,12 @@ public final class GatewayCall extends ServerCall<Message, Message> {
     /** A body is on the heap as text, as a tree, as a message, as a command and in its log entry. */
     private static final int BODY_COPIES = 5;
 
+    /** The parser has a string on the heap up to three times, in single arrays. That may take a quarter of the heap. */
+    private static final int BODIES_PER_HEAP = 12;
+
+    /** Every heap takes the largest request of the default settings. */
+    private static final int BODY_BYTES_ALWAYS = 4 << 20;
+
     /** The objects of a field in all those forms. */
     private static final int FIELD_BYTES = 150;
 
@@ -51,6 +57,7 @@ public final class GatewayCall extends ServerCall<Message, Message> {
     private final Context.CancellableContext context = Context.ROOT.withCancellation();
     private final AtomicLong unsentBytes = new AtomicLong();
     private final CallMemory memory;
+    private final long bodyBytesMax;
     private final long responseBytesMax;
     private @Nullable ByteBuf waitingBody;
     private Listener<Message> listener = new Listener<>() {};
@@ -71,6 +78,7 @@ public final class GatewayCall extends ServerCall<Message, Message> {
         this.exchange = exchange;
         this.tracer = tracer;
         this.memory = new CallMemory(port, method, exchange.channel(), () -> run(() -> listener.onReady()));
+        this.bodyBytesMax = Math.max(BODY_BYTES_ALWAYS, port.budget().heapBytes() / BODIES_PER_HEAP);
         // The text of small keys is several times as large as their data.
         this.responseBytesMax = port.budget().answerBytesMax() * 2 / 5;
     }
@@ -81,6 +89,11 @@ public final class GatewayCall extends ServerCall<Message, Message> {
         int bytes = body.readableBytes();
         if (refusal != null) {
             close(refusal, new Metadata());
+        } else if (bytes > bodyBytesMax) {
+            close(
+                    Status.RESOURCE_EXHAUSTED.withDescription("mandate: a request in JSON may have " + bodyBytesMax
+                            + " bytes with this node's heap, not " + bytes + ": use gRPC, or a larger heap"),
+                    new Metadata());
         } else if (bytes <= CallMemory.SMALL_REQUEST_BYTES) {
             admitted.accept(body);
         } else {

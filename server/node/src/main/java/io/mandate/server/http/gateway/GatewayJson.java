@@ -44,7 +44,7 @@ public final class GatewayJson {
             throw RequestParser.tooManyFields(fieldsMax).asRuntimeException();
         }
         List<Message> messages = new ArrayList<>();
-        JsonRequests requests = new JsonRequests(ByteBufUtil.getBytes(body), prototype);
+        JsonRequests requests = new JsonRequests(body, prototype);
         for (Message message = requests.next(); message != null; message = requests.next()) {
             if (message.getSerializedSize() > messageBytesMax) {
                 throw tooLarge("grpc: received message larger than max (" + message.getSerializedSize() + " vs. "

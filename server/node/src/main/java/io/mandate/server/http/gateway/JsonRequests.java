@@ -9,10 +9,18 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.Share;
 import io.mandate.text.TextFile;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufUtil;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -34,23 +42,46 @@ final class JsonRequests {
     /** Gson tells its position only in this text. */
     private static final Pattern POSITION = Pattern.compile("line (\\d+) column (\\d+)");
 
+    /** A larger body is read where it is: as a text it would be on the heap five times. */
+    private static final int COPIED_BYTES_MAX = 64 << 10;
+
+    /** The largest body that is copied all the same, because it is not in UTF-8. */
+    private static final long OTHER_TEXT_BYTES_MAX =
+            Math.max(1 << 20, MemoryBudget.ofThisJvm().bytes(Share.REQUESTS));
+
     private final JsonReader json;
     private final Message prototype;
 
     /** Throws the refusal of a body that is no text. */
-    JsonRequests(byte[] body, Message prototype) {
+    JsonRequests(ByteBuf body, Message prototype) {
         this.prototype = prototype;
+        this.json = new JsonReader(
+                body.readableBytes() > COPIED_BYTES_MAX && isPlainUtf8(body)
+                        ? new InputStreamReader(new ByteBufInputStream(body.duplicate()), StandardCharsets.UTF_8)
+                        : copied(body));
+        json.setStrictness(Strictness.LENIENT);
+    }
+
+    private static boolean isPlainUtf8(ByteBuf body) {
+        return body.getByte(body.readerIndex()) != '`'
+                && body.bytesBefore((byte) 0) < 0
+                && ByteBufUtil.isText(body, StandardCharsets.UTF_8);
+    }
+
+    private static Reader copied(ByteBuf body) {
+        if (body.readableBytes() > OTHER_TEXT_BYTES_MAX) {
+            throw invalid("a body of more than " + OTHER_TEXT_BYTES_MAX + " bytes must be JSON in UTF-8");
+        }
         String text;
         try {
-            text = TextFile.of("the body", body).text();
+            text = TextFile.of("the body", ByteBufUtil.getBytes(body)).text();
         } catch (IllegalArgumentException unreadable) {
             throw invalid(String.valueOf(unreadable.getMessage()));
         }
         if (text.stripLeading().startsWith("```")) {
             throw invalid("the body begins with a code fence of Markdown: send only the JSON");
         }
-        this.json = new JsonReader(new StringReader(text));
-        json.setStrictness(Strictness.LENIENT);
+        return new StringReader(text);
     }
 
     /** The next request, or null at the end of the body. Throws the refusal. */

@@ -7,8 +7,11 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,6 +20,9 @@ import java.util.stream.Collectors;
 final class JsonScalars {
     /** BigDecimal would compute all digits of a longer number before it could be refused, for minutes. */
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d{0,39}(\\.\\d{0,39})?([eE][-+]?\\d{1,2})?");
+
+    /** Base64 is decoded in whole groups of so many digits, so that a large value needs no further large array. */
+    private static final int DECODED_DIGITS = 40 << 10;
 
     private record Bounds(BigInteger min, BigInteger max) {
         static Bounds signed(int bits) {
@@ -84,14 +90,27 @@ final class JsonScalars {
 
     /** In either alphabet, with or without padding, and in lines as the command {@code base64} prints it. */
     private static Optional<ByteString> base64(String text) {
-        String digits =
-                text.replace("\n", "").replace("\r", "").replace('-', '+').replace('_', '/');
-        int end = digits.length();
-        while (end > 0 && digits.charAt(end - 1) == '=') {
+        int end = text.length();
+        while (end > 0 && "=\r\n".indexOf(text.charAt(end - 1)) >= 0) {
             end--;
         }
+        List<ByteString> pieces = new ArrayList<>();
+        ByteBuffer digits = ByteBuffer.allocate(Math.min(end, DECODED_DIGITS));
         try {
-            return Optional.of(ByteString.copyFrom(Base64.getDecoder().decode(digits.substring(0, end))));
+            for (int i = 0; i < end; i++) {
+                char digit = text.charAt(i);
+                if (digit == '=' || digit > 'z') {
+                    return Optional.empty();
+                }
+                if (digit != '\n' && digit != '\r') {
+                    digits.put((byte) (digit == '-' ? '+' : digit == '_' ? '/' : digit));
+                }
+                if (!digits.hasRemaining() || i == end - 1) {
+                    pieces.add(ByteString.copyFrom(Base64.getDecoder().decode(digits.flip())));
+                    digits.clear();
+                }
+            }
+            return Optional.of(ByteString.copyFrom(pieces));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }

@@ -17,7 +17,9 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -105,5 +107,21 @@ class GatewayJsonTest {
         assertThatThrownBy(() -> GatewayJson.parse(body, PutRequest.getDefaultInstance(), 2 << 20))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("the body is no PutRequest");
+    }
+
+    @Test
+    void aLargeValueIsTheSameInEachEncoding() {
+        byte[] value = new byte[300_001];
+        new Random(1).nextBytes(value);
+        PutRequest put =
+                PutRequest.newBuilder().setValue(ByteString.copyFrom(value)).build();
+        for (Base64.Encoder encoder :
+                List.of(Base64.getEncoder(), Base64.getUrlEncoder().withoutPadding(), Base64.getMimeEncoder())) {
+            String body = "\uFEFF{\"value\":\"" + encoder.encodeToString(value) + "\"}";
+            for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+                assertThat(parse(body, charset, put)).containsExactly(put);
+            }
+        }
+        assertRefused(put, "{'value':'" + "A".repeat((80 << 10) - 2) + "==AAAA'}", "must be a string in base64");
     }
 }

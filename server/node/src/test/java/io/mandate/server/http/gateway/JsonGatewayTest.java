@@ -10,6 +10,7 @@ import io.mandate.etcdapi.DeleteRangeResponse;
 import io.mandate.etcdapi.WatchResponse;
 import io.mandate.server.http.port.PortFixture;
 import io.mandate.server.http.port.RawConnection;
+import io.mandate.server.memory.MemoryBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -157,5 +158,21 @@ class JsonGatewayTest {
         eventually("readiness", stream::isReady);
         connection.close();
         eventually("the cancellation", () -> port.calls.contains("cancelled"));
+    }
+
+    @Test
+    void aBodyThatTheHeapCannotParseIsRefusedWithTheRemedy() throws IOException {
+        try (PortFixture small = new PortFixture(MemoryBudget.ofHeap(60 << 20), 10 << 20)) {
+            String fitting = " ".repeat(5 << 20);
+            assertThat(small.connect()
+                            .send(post("/v3/kv/range", "A: b", fitting))
+                            .response())
+                    .startsWith("HTTP/1.1 200");
+            assertThat(small.connect()
+                            .send(post("/v3/kv/range", "A: b", fitting + " "))
+                            .response())
+                    .startsWith("HTTP/1.1 429")
+                    .contains("5242880 bytes", "use gRPC");
+        }
     }
 }

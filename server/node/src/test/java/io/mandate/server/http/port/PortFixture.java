@@ -84,8 +84,23 @@ public final class PortFixture implements AutoCloseable {
         this(PortLimits.DEFAULT, 1, Set.of("*"), memory, null);
     }
 
+    public PortFixture(MemoryBudget memory, int messageBytesMax) throws IOException {
+        this(PortLimits.DEFAULT.forMessages(messageBytesMax), 1, Set.of("*"), memory, null, messageBytesMax);
+    }
+
     private PortFixture(
             PortLimits limits, int groups, Set<String> origins, MemoryBudget memory, @Nullable HeldTimers loop)
+            throws IOException {
+        this(limits, groups, origins, memory, loop, MESSAGE_BYTES_MAX);
+    }
+
+    private PortFixture(
+            PortLimits limits,
+            int groups,
+            Set<String> origins,
+            MemoryBudget memory,
+            @Nullable HeldTimers loop,
+            int messageBytesMax)
             throws IOException {
         replica.memory = memory;
         while (replicas.size() < groups) {
@@ -97,7 +112,7 @@ public final class PortFixture implements AutoCloseable {
                 List.of(new CountingKv().bindService(), new IdleWatch().bindService()),
                 replicas,
                 metrics,
-                MESSAGE_BYTES_MAX,
+                messageBytesMax,
                 "3.5.30",
                 "1.2.3",
                 origins,
