@@ -17,6 +17,7 @@ import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Pin;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RevisionClock;
@@ -183,7 +184,7 @@ public final class Keyspace {
     /**
      * Removes the versions that at most {@code stepsMax} history entries have superseded. Writer only. Must be called
      * again while it returns true, and from time to time after it has returned false: a long read, as of a snapshot,
-     * delays the removal until it ends.
+     * delays the removal until it ends or its {@link Pin} is revoked.
      *
      * @return whether more can be removed now
      */
@@ -341,6 +342,16 @@ public final class Keyspace {
     /** Whether a captured snapshot is open, or a long read is under way. */
     public boolean isPinned() {
         return state.isPinned();
+    }
+
+    /** The pins of captured snapshots and long reads, in no particular order. */
+    public List<Pin> pins() {
+        return state.pins();
+    }
+
+    /** Whether the sizes count compacted history that would be gone if it had not been pinned. */
+    public boolean isTrimHeldBack() {
+        return state.isTrimHeldBack();
     }
 
     private void requireContent() {

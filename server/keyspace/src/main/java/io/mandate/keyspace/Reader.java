@@ -3,6 +3,7 @@ package io.mandate.keyspace;
 import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
+import io.mandate.keyspace.api.Pin;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.index.Pins;
 import io.mandate.keyspace.snapshot.ContentHash;
@@ -13,6 +14,7 @@ import io.mandate.keyspace.state.RangeCheck;
 import io.mandate.keyspace.state.RangeScan;
 import io.mandate.keyspace.state.State;
 import io.mandate.keyspace.state.TxnBranches;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads concurrently with the writer, without locks.
@@ -60,13 +62,14 @@ final class Reader {
             if (reason != null) {
                 return new HashKv.Refused(reason);
             }
-            try (Pins.Pin pin = state.pin(compacted)) {
+            try (Pins.Held pin = state.pin(compacted, Pin.Holder.HASH)) {
                 if (state.cutRevision() <= pin.revision()) {
                     ContentHash hash = new ContentHash();
                     KeyRecords records = new KeyRecords(state, compacted, revision);
                     while (records.step(hash)) {
-                        // every record
+                        pin.requireNotRevoked();
                     }
+                    pin.requireNotRevoked();
                     return new HashKv.Hashed(Long.hashCode(hash.value()), compacted, revision, latest);
                 }
             }
@@ -75,7 +78,7 @@ final class Reader {
 
     private Outcome read(long answerBytesMax, Attempt attempt) {
         for (int i = 0; i < OPTIMISTIC_READS_MAX; i++) {
-            Snapshot snapshot = new Snapshot(state.compactedRevision(), state.revision(), answerBytesMax);
+            Snapshot snapshot = new Snapshot(state.compactedRevision(), state.revision(), answerBytesMax, null);
             Outcome outcome = attempt.at(snapshot);
             if (snapshot.isValid(outcome)) {
                 return outcome;
@@ -83,13 +86,14 @@ final class Reader {
         }
         while (true) {
             long revision = state.revision();
-            try (Pins.Pin pin = state.pin(revision)) {
+            try (Pins.Held pin = state.pin(revision, Pin.Holder.READ)) {
                 if (state.cutRevision() <= pin.revision()) {
-                    Snapshot snapshot = new Snapshot(state.compactedRevision(), revision, answerBytesMax);
+                    Snapshot snapshot = new Snapshot(state.compactedRevision(), revision, answerBytesMax, pin);
                     Outcome outcome = attempt.at(snapshot);
                     if (snapshot.isValid(outcome)) {
                         return outcome;
                     }
+                    pin.requireNotRevoked();
                 }
             }
         }
@@ -104,9 +108,11 @@ final class Reader {
         private final long compactedRevision;
         private final long revision;
         private final Allowance allowance;
+        private final Pins.@Nullable Held pin;
         private long oldestRead;
 
-        Snapshot(long compactedRevision, long revision, long answerBytesMax) {
+        Snapshot(long compactedRevision, long revision, long answerBytesMax, Pins.@Nullable Held pin) {
+            this.pin = pin;
             this.allowance = Allowance.building(answerBytesMax);
             this.compactedRevision = compactedRevision;
             this.revision = revision;
@@ -130,6 +136,9 @@ final class Reader {
 
         @Override
         public Outcome range(TxnOperation.Range range) {
+            if (pin != null) {
+                pin.requireNotRevoked();
+            }
             long readRevision = range.revision() > 0 ? range.revision() : revision;
             oldestRead = Math.min(oldestRead, readRevision);
             Outcome ranged = RangeScan.read(state, range, readRevision, revision, allowance);

@@ -10,21 +10,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs {@link SmallHeap} in a JVM of its own, where a command that needs unbounded memory ends the process. */
+/** Fills the heap of another JVM, where a command that needs unbounded memory ends the process. */
 @Tag("integration")
 class SmallHeapTest {
     @Test
     @Timeout(300)
     void aFullKeyspaceTakesNoMoreThanItCountsAndSurvivesItsLargestCommands() throws Exception {
+        run(SmallHeap.class, SmallHeap.HEAP_MEGABYTES, "-XX:+UseSerialGC");
+    }
+
+    @Test
+    @Timeout(300)
+    void largeValuesTakeNoMoreThanTheyCountWithRegions() throws Exception {
+        run(LargeValues.class, LargeValues.HEAP_MEGABYTES, "-XX:+UseG1GC");
+    }
+
+    private static void run(Class<?> main, int heapMegabytes, String collector) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + SmallHeap.HEAP_MEGABYTES + "m",
-                        "-XX:+UseSerialGC",
+                        "-Xmx" + heapMegabytes + "m",
+                        collector,
                         "-XX:MarkSweepDeadRatio=0",
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
                         location(Keyspace.class) + File.pathSeparator + location(SmallHeap.class),
-                        SmallHeap.class.getName())
+                        main.getName())
                 .redirectErrorStream(true)
                 .start();
         try {

@@ -119,7 +119,8 @@ public final class Node implements AutoCloseable {
         host.removal().thenAccept(removal::complete);
         startWorkers(host, groups);
         if (options.backups() != null) {
-            ready.thenRun(parts.add(new ScheduledBackups(options.backups(), host.replicas(), metrics))::start);
+            ScheduledBackups backups = parts.add(new ScheduledBackups(options.backups(), host.replicas(), metrics));
+            ready.thenRun(() -> backups.start(scheduler));
         }
         Comparisons comparisons = parts.add(new Comparisons(host.replicas(), host::abandonData));
         comparisons.failure().thenAccept(failure::complete);

@@ -1,29 +1,92 @@
 package io.mandate.keyspace.index;
 
+import io.mandate.keyspace.api.Pin;
+import io.mandate.keyspace.api.PinRevokedException;
 import java.lang.invoke.VarHandle;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The revisions of long reads, beyond which the trimmer must not go. Thread-safe.
  *
  * <p>A reader pins a revision, and then checks whether the trimmer has passed it. The trimmer publishes how far it will
  * go, and then reads the pins. With a full fence between the two steps on both sides, at least one of them sees the
- * other and yields.
+ * other and yields. A revocation is published before the trimmer passes the pin, so a reader that finds its pin held
+ * after it has read has missed nothing.
  */
 public final class Pins {
-    private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
+    private final Set<Held> pins = ConcurrentHashMap.newKeySet();
 
-    /** A pin, compared by identity. */
-    public final class Pin implements AutoCloseable {
+    /** A pin, as its holder has it. */
+    public final class Held implements Pin, AutoCloseable {
         private final long revision;
+        private final AtomicInteger progress = new AtomicInteger();
+        private volatile Holder holder;
+        private volatile @Nullable String revocation;
+        private volatile Runnable onRevoked = () -> {};
 
-        private Pin(long revision) {
+        private Held(long revision, Holder holder) {
             this.revision = revision;
+            this.holder = holder;
         }
 
+        @Override
+        public Holder holder() {
+            return holder;
+        }
+
+        public void holder(Holder newHolder) {
+            holder = newHolder;
+        }
+
+        @Override
         public long revision() {
             return revision;
+        }
+
+        @Override
+        public long progress() {
+            return progress.get();
+        }
+
+        public void advanced() {
+            progress.incrementAndGet();
+        }
+
+        @Override
+        public boolean isHeld() {
+            return pins.contains(this);
+        }
+
+        /** Sets what the revoking thread runs. */
+        public void onRevoked(Runnable action) {
+            onRevoked = action;
+        }
+
+        @Override
+        public void revoke(String reason) {
+            if (isHeld()) {
+                revocation = reason;
+                pins.remove(this);
+                onRevoked.run();
+            }
+        }
+
+        /** Why the pin was revoked; null if it was not, and all that was read before is complete. */
+        public @Nullable String revocation() {
+            VarHandle.acquireFence();
+            return revocation;
+        }
+
+        /** Throws a {@link PinRevokedException} if what was read before may be incomplete. */
+        public void requireNotRevoked() {
+            String reason = revocation();
+            if (reason != null) {
+                throw new PinRevokedException(reason);
+            }
         }
 
         @Override
@@ -32,18 +95,22 @@ public final class Pins {
         }
     }
 
-    public Pin pin(long revision) {
-        Pin pin = new Pin(revision);
+    public Held pin(long revision, Pin.Holder holder) {
+        Held pin = new Held(revision, holder);
         pins.add(pin);
         VarHandle.fullFence();
         return pin;
+    }
+
+    public List<Pin> all() {
+        return List.copyOf(pins);
     }
 
     /** The lowest pinned revision; {@link Long#MAX_VALUE} if there is none. */
     public long lowest() {
         VarHandle.fullFence();
         long lowest = Long.MAX_VALUE;
-        for (Pin pin : pins) {
+        for (Held pin : pins) {
             lowest = Math.min(lowest, pin.revision);
         }
         return lowest;

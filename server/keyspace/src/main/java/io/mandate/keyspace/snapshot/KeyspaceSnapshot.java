@@ -1,43 +1,97 @@
 package io.mandate.keyspace.snapshot;
 
+import io.mandate.keyspace.api.Pin;
+import io.mandate.keyspace.api.PinRevokedException;
 import io.mandate.keyspace.codec.Sink;
 import io.mandate.keyspace.index.Pins;
 import io.mandate.keyspace.state.CapturedState;
 import io.mandate.keyspace.state.State;
+import io.mandate.keyspace.state.StateHeader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a keyspace at one moment, which can be read in chunks while the keyspace changes. It must be closed:
- * until then the superseded versions that it needs are kept. To be used by one thread at a time.
+ * until then the superseded versions that it needs are kept. To be read by one thread at a time.
+ *
+ * <p>Any thread may revoke its {@link Pin}. It then lets go of the keyspace, even if its holder never returns from a
+ * write, and reading it throws a {@link PinRevokedException}.
  */
 public final class KeyspaceSnapshot implements AutoCloseable {
-    private final CapturedState captured;
-    private final Pins.Pin pin;
-    private final StateRecords records;
-    private final Frames frames = new Frames();
+    private record Content(CapturedState captured, StateRecords records, Frames frames) {}
+
+    private final StateHeader header;
+    private final Pins.Held pin;
+
+    /** Null when the snapshot is closed or revoked. */
+    private volatile @Nullable Content content;
+
+    private volatile Consumer<String> onRevoked = reason -> {};
     private long frameNumber = -1;
     private boolean recordsLeft = true;
 
     /** Must be called on the keyspace's writer thread. */
     public KeyspaceSnapshot(State state) {
-        this.captured = state.capture();
-        this.pin = state.pin(captured.header().compactedRevision());
-        this.records = new StateRecords(captured);
+        CapturedState captured = state.capture();
+        this.header = captured.header();
+        this.content = new Content(captured, new StateRecords(captured), new Frames());
+        this.pin = state.pin(header.compactedRevision(), Pin.Holder.OTHER);
+        pin.onRevoked(this::dropIfRevoked);
+    }
+
+    /** Names the holder, and returns this snapshot. */
+    public KeyspaceSnapshot heldBy(Pin.Holder holder) {
+        pin.holder(holder);
+        return this;
+    }
+
+    /** Counts as progress: the holder reads another snapshot, and comes to this one later. */
+    public void advanced() {
+        pin.advanced();
+    }
+
+    /** Sets who is told the reason of a revocation, at least once; the listener must not block. */
+    public void onRevoked(Consumer<String> listener) {
+        onRevoked = listener;
+        dropIfRevoked();
+    }
+
+    /** See {@link Pin#revoke}. */
+    public void revoke(String reason) {
+        pin.revoke(reason);
+    }
+
+    private void dropIfRevoked() {
+        String reason = pin.revocation();
+        if (reason != null) {
+            content = null;
+            onRevoked.accept(reason);
+        }
+    }
+
+    private Content content() {
+        Content present = content;
+        pin.requireNotRevoked();
+        if (present == null) {
+            throw new IllegalStateException("the snapshot is closed");
+        }
+        return present;
     }
 
     /** The log index of the last entry applied. */
     public long appliedIndex() {
-        return captured.header().appliedIndex();
+        return header.appliedIndex();
     }
 
     /** The term of that entry. */
     public long appliedTerm() {
-        return captured.header().appliedTerm();
+        return header.appliedTerm();
     }
 
     public long revision() {
-        return captured.header().revision();
+        return header.revision();
     }
 
     /**
@@ -45,23 +99,27 @@ public final class KeyspaceSnapshot implements AutoCloseable {
      * in this order.
      */
     public Optional<byte[]> nextChunk() {
+        Content open = content();
+        Frames frames = open.frames();
+        pin.advanced();
         if (frameNumber < 0) {
             frameNumber = 0;
             return Optional.of(ByteBuffer.allocate(SnapshotFormat.PREAMBLE_BYTES)
                     .put(SnapshotFormat.MAGIC)
-                    .putInt(SnapshotFormat.versionOf(captured))
+                    .putInt(SnapshotFormat.versionOf(open.captured()))
                     .array());
         }
         int payloadMax = SnapshotFormat.FRAME_BYTES_MAX - SnapshotFormat.FRAME_HEADER_BYTES;
         while (recordsLeft && frames.pending.front.size() < payloadMax) {
-            if (!frames.pending.advance() && !records.step(frames)) {
+            if (!frames.pending.advance() && !open.records().step(frames)) {
                 recordsLeft = false;
                 frames.start(SnapshotFormat.END).number(frames.records);
                 frames.end();
             }
         }
+        pin.requireNotRevoked();
         int size = Math.min(payloadMax, frames.pending.front.size());
-        return size == 0 ? Optional.empty() : Optional.of(frame(size));
+        return size == 0 ? Optional.empty() : Optional.of(frame(frames, size));
     }
 
     /**
@@ -81,20 +139,22 @@ public final class KeyspaceSnapshot implements AutoCloseable {
     }
 
     private long hash(ContentHash hash) {
-        StateRecords all = new StateRecords(captured);
+        StateRecords all = new StateRecords(content().captured());
         while (all.step(hash)) {
-            // every record
+            pin.requireNotRevoked();
         }
+        pin.requireNotRevoked();
         return hash.value();
     }
 
-    /** Releases the superseded versions. No other method may be called afterwards. */
+    /** Releases the superseded versions. The content cannot be read afterwards. Idempotent. */
     @Override
     public void close() {
         pin.close();
+        content = null;
     }
 
-    private byte[] frame(int size) {
+    private byte[] frame(Frames frames, int size) {
         byte[] chunk = new byte[SnapshotFormat.FRAME_HEADER_BYTES + size];
         ByteBuffer payload = frames.pending
                 .front

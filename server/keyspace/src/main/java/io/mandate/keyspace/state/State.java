@@ -7,6 +7,7 @@ import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Member;
+import io.mandate.keyspace.api.Pin;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.dedup.ClientSessions;
@@ -41,6 +42,7 @@ public final class State {
     private volatile long compactedRevision = -1;
     private volatile long cutRevision = -1;
     private volatile long trimmedRevision = -1;
+    private volatile long heldBackRevision = -1;
     private volatile long sizeBytes;
     private volatile long sizeInUseBytes;
     private volatile long appliedIndex;
@@ -190,9 +192,25 @@ public final class State {
         return history.at(position);
     }
 
-    /** Keeps the versions that can be read at {@code pinnedRevision} or later until the pin is closed. */
-    public Pins.Pin pin(long pinnedRevision) {
-        return pins.pin(pinnedRevision);
+    /** Keeps the versions that can be read at {@code pinnedRevision} or later while the pin is held. */
+    public Pins.Held pin(long pinnedRevision, Pin.Holder holder) {
+        return pins.pin(pinnedRevision, holder);
+    }
+
+    public List<Pin> pins() {
+        return pins.all();
+    }
+
+    /** Whether compacted history is still there because of a pin, which may have ended since. */
+    public boolean isTrimHeldBack() {
+        return lowestPin() < compactedRevision || trimmedRevision < heldBackRevision;
+    }
+
+    /** Notes how far the trimmer could go without the pins. */
+    void noteHeldBack() {
+        if (lowestPin() < compactedRevision) {
+            heldBackRevision = compactedRevision;
+        }
     }
 
     /** Whether a captured state or a long read is under way. */

@@ -22,6 +22,7 @@ public final class Trimmer {
 
     /** Processes at most {@code stepsMax} entries; returns whether more can be processed now. */
     public boolean trim(int stepsMax) {
+        state.noteHeldBack();
         if (state.cutRevision() == state.trimmedRevision() && !startPass()) {
             return false;
         }

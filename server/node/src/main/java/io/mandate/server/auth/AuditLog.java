@@ -40,6 +40,9 @@ public final class AuditLog implements AutoCloseable {
     /** Guarded by this. */
     private StringBuilder waiting = new StringBuilder();
 
+    /** Whether a line has not fitted since the writer last took the lines. Guarded by this. */
+    private boolean overflowing;
+
     private long droppedAndTold;
     private boolean failing;
 
@@ -63,6 +66,10 @@ public final class AuditLog implements AutoCloseable {
     public synchronized void add(String line) {
         if (waiting.length() + line.length() >= WAITING_CHARS_MAX || writer.isShutdown()) {
             dropped.incrementAndGet();
+            if (!overflowing && !writer.isShutdown()) {
+                overflowing = true;
+                LOG.warn("audit-log-behind file={} consequence=\"lines are dropped until its disk takes them\"", file);
+            }
             return;
         }
         if (waiting.isEmpty()) {
@@ -79,6 +86,7 @@ public final class AuditLog implements AutoCloseable {
     private synchronized StringBuilder take() {
         StringBuilder taken = waiting;
         waiting = new StringBuilder();
+        overflowing = false;
         return taken;
     }
 

@@ -1,5 +1,7 @@
 package io.mandate.server.backup;
 
+import io.mandate.keyspace.api.Pin;
+import io.mandate.keyspace.api.PinRevokedException;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.files.Sha256;
 import io.mandate.server.raft.Replica;
@@ -15,7 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The keyspaces of all groups at one moment, to be written as a file; it must be closed. Used by one thread at a time.
+ * The keyspaces of all groups at one moment, to be written as a file; it must be closed. Written by one thread; any
+ * thread may revoke it.
  *
  * <pre>
  * file  := magic (8 bytes) version (int) cluster id (long) milliseconds since 1970 (long) groups (int)
@@ -39,18 +42,35 @@ public final class Backup implements AutoCloseable {
     private final long clusterId;
     private final Instant taken = Instant.now();
     private final List<KeyspaceSnapshot> groups;
+    private final CompletableFuture<PinRevokedException> revoked = new CompletableFuture<>();
 
     Backup(long clusterId, List<KeyspaceSnapshot> groups) {
         this.clusterId = clusterId;
         this.groups = groups;
+        groups.forEach(group -> group.onRevoked(this::revoke));
     }
 
-    /** Captures all that was acknowledged before, if the node can reach a majority; otherwise what it has. */
+    /** Frees the memory of all groups; the writer fails at its next chunk, if it has one left to read. */
+    void revoke(String reason) {
+        if (revoked.complete(new PinRevokedException(reason))) {
+            groups.forEach(group -> group.revoke(reason));
+        }
+    }
+
+    /** Completes if a pin is revoked, also while the writer hangs. What follows from it must not block. */
+    public CompletableFuture<PinRevokedException> revoked() {
+        return revoked;
+    }
+
+    /**
+     * Captures all that was acknowledged before, if the node can reach a majority; otherwise what it has. It is meant
+     * for a {@link SpooledBackup}.
+     */
     public static CompletableFuture<Backup> captureLatest(List<? extends Replica> replicas) {
         return caughtUp(replicas)
                 .orTimeout(CATCH_UP_SECONDS_MAX, TimeUnit.SECONDS)
                 .exceptionally(cutOff -> null)
-                .thenCompose(ready -> capture(replicas));
+                .thenCompose(ready -> capture(replicas, Pin.Holder.SPOOLED_BACKUP));
     }
 
     static CompletableFuture<Void> caughtUp(List<? extends Replica> replicas) {
@@ -58,16 +78,18 @@ public final class Backup implements AutoCloseable {
                 replicas.stream().map(Replica::readBarrier).toArray(CompletableFuture<?>[]::new));
     }
 
-    static CompletableFuture<Backup> capture(List<? extends Replica> replicas) {
+    static CompletableFuture<Backup> capture(List<? extends Replica> replicas, Pin.Holder holder) {
         List<CompletableFuture<KeyspaceSnapshot>> captures =
                 replicas.stream().map(Replica::snapshot).toList();
         return CompletableFuture.allOf(captures.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> new Backup(
                         replicas.get(0).clusterIdForClients(),
-                        captures.stream().map(CompletableFuture::join).toList()));
+                        captures.stream()
+                                .map(captured -> captured.join().heldBy(holder))
+                                .toList()));
     }
 
-    /** Writes the whole file, once, and returns its digest. Leaves the stream open. */
+    /** Writes the whole file, once, and returns its digest. Leaves the stream open, and no pin held. */
     public byte[] writeTo(OutputStream target) throws IOException {
         MessageDigest digest = Sha256.digest();
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(new DigestOutputStream(target, digest)));
@@ -81,10 +103,12 @@ public final class Backup implements AutoCloseable {
             byte[] chunk;
             do {
                 chunk = group.nextChunk().orElse(new byte[0]);
+                groups.forEach(KeyspaceSnapshot::advanced);
                 out.writeInt(chunk.length);
                 out.write(chunk);
                 bytes += Integer.BYTES + (long) chunk.length;
             } while (chunk.length > 0);
+            group.close();
         }
         out.write(new byte[Math.floorMod(-bytes, BLOCK_BYTES)]);
         out.flush();

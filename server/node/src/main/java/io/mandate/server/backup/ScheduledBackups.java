@@ -1,6 +1,8 @@
 package io.mandate.server.backup;
 
 import io.mandate.keyspace.api.AuthState;
+import io.mandate.keyspace.api.Pin;
+import io.mandate.keyspace.api.PinRevokedException;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.meter.Labels;
@@ -9,7 +11,10 @@ import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicationException;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,12 +24,17 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * Saves backups on a thread of its own, as {@code TIME-MEMBER.snapshot}, so that the last name is the newest. Stale or
  * empty backups must not push out good ones: none is saved while the node is cut off or the store is new, and only this
  * member's files are deleted.
+ *
+ * <p>The directory may hang in any call. Only that one thread uses it, and nobody waits for the thread or interrupts
+ * it.
  */
 public final class ScheduledBackups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
@@ -39,29 +52,50 @@ public final class ScheduledBackups implements AutoCloseable {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Duration RETRY = Duration.ofMinutes(1);
 
+    private static final int COPIED_BYTES = 256 << 10;
+
+    /** Writes a complete and durable file, as {@link PrivateFiles#write} does. */
+    interface Disk {
+        void write(Path file, PrivateFiles.Content content) throws IOException;
+    }
+
     private final BackupSchedule schedule;
     private final List<? extends Replica> replicas;
     private final String suffix;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("backups", true));
+    private final Disk disk;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
+            1, new DefaultThreadFactory("backups", true), new ThreadPoolExecutor.DiscardPolicy());
+    private final BackupProgress progress = new BackupProgress();
     private final LongAdder failures = new LongAdder();
-    private volatile Instant latest;
+    private volatile Instant latest = Instant.EPOCH;
+    private volatile @Nullable Backup underWay;
 
-    /** @throws IOException if the directory cannot be used */
+    /** Whether the directory has been too slow for the writes of clients, so that a temporary file comes first. */
+    private boolean spools;
+
+    /**
+     * Checks the directory. If that does not answer, the node starts all the same.
+     *
+     * @throws IOException if the directory cannot be used
+     */
     public ScheduledBackups(BackupSchedule schedule, List<? extends Replica> replicas, TextMetrics metrics)
+            throws IOException {
+        this(schedule, replicas, metrics, PrivateFiles::write);
+    }
+
+    ScheduledBackups(BackupSchedule schedule, List<? extends Replica> replicas, TextMetrics metrics, Disk disk)
             throws IOException {
         this.schedule = schedule;
         this.replicas = replicas;
+        this.disk = disk;
         this.suffix = "-" + Long.toHexString(replicas.get(0).status().memberId()) + ".snapshot";
-        try {
-            PrivateFiles.createDirectory(schedule.directory());
-            for (Path unfinished : newestFirst("\\.\\d+\\.part")) {
-                Files.delete(unfinished);
-            }
-            this.latest = newestFirst("").stream().map(this::timeOf).findFirst().orElse(Instant.EPOCH);
-        } catch (IOException failed) {
-            throw new IOException("cannot use --snapshot-dir " + DiskFault.reason(failed), failed);
-        }
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        await(thread.submit(this::prepare));
+        metrics.gauge(
+                "mandate_backup_stalled_seconds",
+                "For how long a scheduled snapshot has waited for its directory; 0 below five seconds.",
+                Labels.NONE,
+                () -> (double) progress.stalledSeconds());
         metrics.gauge(
                 "mandate_backup_last_success_timestamp_seconds",
                 "When the newest scheduled snapshot was taken; 0 if there is none.",
@@ -74,9 +108,52 @@ public final class ScheduledBackups implements AutoCloseable {
                 failures::doubleValue);
     }
 
-    /** The interval counts from the newest file, so restarts do not put backups off. */
-    public void start() {
-        runAfter(Duration.between(Instant.now(), latest.plus(schedule.interval())));
+    /** Deletes what an earlier process has not finished, and finds the newest file. */
+    private Instant prepare() throws IOException {
+        begin("list");
+        try {
+            PrivateFiles.createDirectory(schedule.directory());
+            for (Path unfinished : newestFirst("\\.\\d+\\.part")) {
+                Files.delete(unfinished);
+            }
+            latest = newestFirst("").stream().map(this::timeOf).findFirst().orElse(Instant.EPOCH);
+            return latest;
+        } finally {
+            progress.idle();
+        }
+    }
+
+    private void await(Future<Instant> prepared) throws IOException {
+        try {
+            prepared.get(BackupProgress.STALLED_LOOKS, TimeUnit.SECONDS);
+        } catch (TimeoutException hangs) {
+            LOG.warn("snapshot-dir-not-checked directory={} cause=\"it does not answer\"", schedule.directory());
+        } catch (ExecutionException failed) {
+            close();
+            throw new IOException(
+                    "cannot use --snapshot-dir "
+                            + DiskFault.reason(failed.getCause() == null ? failed : failed.getCause()),
+                    failed);
+        } catch (InterruptedException interrupted) {
+            close();
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while --snapshot-dir was checked");
+        }
+    }
+
+    /**
+     * Begins to save. The interval counts from the newest file, so restarts do not put backups off.
+     *
+     * @param observer reports a directory that hangs, until it is shut down
+     */
+    public void start(ScheduledExecutorService observer) {
+        long nanos = BackupProgress.LOOK.toNanos();
+        observer.scheduleWithFixedDelay(progress::look, nanos, nanos, TimeUnit.NANOSECONDS);
+        thread.execute(() -> runAfter(Duration.between(Instant.now(), latest.plus(schedule.interval()))));
+    }
+
+    private void begin(String operation) {
+        progress.begin(operation, schedule.directory());
     }
 
     private void runAfter(Duration delay) {
@@ -85,10 +162,12 @@ public final class ScheduledBackups implements AutoCloseable {
     }
 
     private void run() {
-        boolean saved = false;
+        Duration delay = RETRY;
         try {
-            saved = save(Instant.now());
-        } catch (IOException | RuntimeException failed) {
+            if (save(Instant.now())) {
+                delay = schedule.interval();
+            }
+        } catch (IOException | RuntimeException | Error failed) {
             if (!thread.isShutdown()) {
                 failures.increment();
                 LOG.error(
@@ -96,8 +175,15 @@ public final class ScheduledBackups implements AutoCloseable {
                         schedule.directory(),
                         Quoted.of(DiskFault.reason(ReplicationException.causeOf(failed))));
             }
+            if (failed instanceof PinRevokedException && !spools) {
+                spools = true;
+                delay = Duration.ZERO;
+            } else if (failed instanceof IOException) {
+                spools = false; // the temporary directory may be what has failed
+            }
         }
-        runAfter(saved ? schedule.interval() : RETRY);
+        progress.idle();
+        runAfter(delay);
     }
 
     /** Returns whether there was anything to save. */
@@ -110,13 +196,55 @@ public final class ScheduledBackups implements AutoCloseable {
             return false;
         }
         Path file = schedule.directory().resolve(TIME.format(now) + suffix);
-        try (Backup backup = Backup.capture(replicas).join()) {
-            PrivateFiles.write(file, backup::writeTo);
-        }
+        begin("open");
+        disk.write(file, out -> {
+            if (spools) {
+                writeSpooled(out);
+            } else {
+                write(out);
+            }
+            begin("fsync-and-rename");
+        });
         latest = now;
+        begin("list-and-delete");
         LOG.info("backup-saved file={} bytes={}", file, Files.size(file));
         deleteOlder(file, now);
         return true;
+    }
+
+    /** The data are captured when the file is open, and let go of before its fsync. */
+    private Backup capture(Pin.Holder holder) {
+        progress.idle();
+        Backup backup = Backup.capture(replicas, holder).join();
+        underWay = backup;
+        return backup;
+    }
+
+    private void write(OutputStream file) throws IOException {
+        try (Backup backup = capture(Pin.Holder.BACKUP)) {
+            backup.writeTo(new FilterOutputStream(file) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    begin("write");
+                    file.write(bytes, offset, length);
+                }
+            });
+        }
+    }
+
+    private void writeSpooled(OutputStream file) throws IOException {
+        Backup backup = capture(Pin.Holder.SPOOLED_BACKUP);
+        progress.begin("spool", Path.of(System.getProperty("java.io.tmpdir")));
+        try (SpooledBackup spooled = SpooledBackup.of(backup)) {
+            for (long left = spooled.remainingBytes(); left > 0 && !thread.isShutdown(); left -= COPIED_BYTES) {
+                byte[] bytes = spooled.read((int) Math.min(left, COPIED_BYTES));
+                begin("write");
+                file.write(bytes);
+            }
+            if (spooled.remainingBytes() > 0) {
+                throw new InterruptedIOException("the node stops");
+            }
+        }
     }
 
     private void deleteOlder(Path newest, Instant now) throws IOException {
@@ -145,8 +273,13 @@ public final class ScheduledBackups implements AutoCloseable {
         return Instant.from(TIME.parse(file.getFileName().toString().replace(suffix, "")));
     }
 
+    /** Returns at once. An interrupt would close the thread's file, and so wait for a call that hangs. */
     @Override
     public void close() {
-        thread.shutdownNow();
+        thread.shutdown();
+        Backup backup = underWay;
+        if (backup != null) {
+            backup.revoke("the node stops");
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.mandate.server.comparison;
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Comparison;
+import io.mandate.keyspace.api.PinRevokedException;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.meter.Quoted;
@@ -167,6 +168,8 @@ final class ReplicaComparison implements StateMachineListener {
         if (capture != null) {
             try (KeyspaceSnapshot content = capture.content()) {
                 propose(new Comparison.Report(capture.id(), replica.status().memberId(), content.dataHash()));
+            } catch (PinRevokedException revoked) {
+                LOG.info("comparison-skipped group={} cause={}", group, Quoted.of(revoked.getMessage()));
             }
         }
     }

@@ -77,6 +77,8 @@ public final class EtcdApi implements AutoCloseable {
     private final AnswerRoom answers;
     private final ThreadPoolExecutor largeReads =
             WorkerPools.bounded("large-reads", LARGE_READ_THREADS, LARGE_READS_WAITING_MAX);
+    private final ThreadPoolExecutor snapshotFiles =
+            WorkerPools.bounded("snapshot-streams", LARGE_READ_THREADS, LARGE_READS_WAITING_MAX);
     private final ThreadPoolExecutor hashing =
             WorkerPools.bounded("passwords", WorkerPools.HALF_OF_PROCESSORS, LOGINS_WAITING_MAX);
     private final ThreadPoolExecutor signatures = WorkerPools.bounded("signatures", 1, LOGINS_WAITING_MAX);
@@ -205,7 +207,14 @@ public final class EtcdApi implements AutoCloseable {
                                 renewals),
                         new ClusterService(replicas.get(0), members, access, headers),
                         new MaintenanceService(
-                                replica, replicas, members, access, headers, largeReads, groupQuotaBytes),
+                                replica,
+                                replicas,
+                                members,
+                                access,
+                                headers,
+                                largeReads,
+                                snapshotFiles,
+                                groupQuotaBytes),
                         new AuthService(replicas, new Writes(replicas.get(0), quotas.get(0)), access, logins, headers),
                         new ElectionService(replica, hub, access, headers, writes, requireLeaderStreams),
                         new LockService(replica, hub, access, headers, writes, requireLeaderStreams),
@@ -248,6 +257,7 @@ public final class EtcdApi implements AutoCloseable {
     @Override
     public void close() {
         Stream.of(largeReads, hashing, signatures).forEach(ThreadPoolExecutor::shutdownNow);
+        snapshotFiles.shutdown(); // an interrupt would close the thread's file, and so wait for a call that hangs
         consoles.close();
         if (audit != null) {
             audit.close();

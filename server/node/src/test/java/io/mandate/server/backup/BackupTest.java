@@ -1,21 +1,26 @@
 package io.mandate.server.backup;
 
+import static io.mandate.server.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.FreePorts;
+import io.mandate.server.LoggedLines;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.host.RaftHost;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +31,12 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,6 +141,59 @@ class BackupTest {
                     .containsOnly(foreign, "19700101T000002Z-1.snapshot", "19700101T000003Z-1.snapshot");
             backups.save(Instant.ofEpochSecond(59));
             assertThat(files.toFile().list()).containsOnly(foreign, "19700101T000059Z-1.snapshot");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void aDirectoryThatHangsLosesItsPinIsReportedAndGetsBackupsWhenItIsBack() throws IOException {
+        Path files = directory.resolve("backups");
+        CompletableFuture<Void> back = new CompletableFuture<>();
+        AtomicInteger writes = new AtomicInteger();
+        ScheduledBackups.Disk hanging = (file, content) -> PrivateFiles.write(
+                file,
+                out -> content.writeTo(new FilterOutputStream(out) {
+                    @Override
+                    public void write(byte[] bytes, int offset, int length) throws IOException {
+                        writes.incrementAndGet();
+                        back.join();
+                        out.write(bytes, offset, length);
+                    }
+                }));
+        TextMetrics metrics = new TextMetrics();
+        ScheduledExecutorService observer = Executors.newSingleThreadScheduledExecutor();
+        try (RaftHost host = new RaftHost(member("data"));
+                LoggedLines lines = LoggedLines.of(ScheduledBackups.class, BackupProgress.class);
+                ScheduledBackups backups = new ScheduledBackups(
+                        new BackupSchedule(files, Duration.ofHours(1), 2, Duration.ZERO),
+                        host.replicas(),
+                        metrics,
+                        hanging)) {
+            host.start();
+            Replica replica = host.replicas().get(0);
+            replica.propose(Request.of(TxnOperation.Put.of(Bytes.utf8("k"), Bytes.owning(new byte[1 << 20]))))
+                    .join();
+            host.replicas().get(1).propose(put()).join();
+            backups.start(observer);
+            eventually("a write that hangs", () -> writes.get() == 1);
+            long revision = replica.propose(put()).join().revision();
+            replica.propose(Request.of(new Command.Compact(revision))).join();
+
+            eventually("the removal of history", () -> replica.keyspace().trimmedRevision() == revision);
+            assertThat(host.replicas()).noneMatch(group -> group.keyspace().isPinned());
+            assertThat(lines.await("WARN backup-stalled", 1).get(0)).contains(files.toString(), "operation=write");
+            assertThat(metrics.text()).containsPattern("mandate_backup_stalled_seconds [1-9]");
+
+            back.complete(null);
+            lines.await("INFO backup-saved", 1);
+            assertThat(lines.await("ERROR scheduled-backup-failed", 1).get(0)).contains("no progress");
+            try (Stream<Path> saved = Files.list(files)) {
+                assertThat(BackupFile.open(saved.findAny().orElseThrow()).groups())
+                        .isEqualTo(2);
+            }
+        } finally {
+            back.complete(null);
+            observer.shutdownNow();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.mandate.server.etcd;
 
+import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.etcd.EtcdApiFixture.assertRefused;
 import static io.mandate.server.etcd.EtcdApiFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.mandate.etcdapi.AlarmRequest;
 import io.mandate.etcdapi.AlarmType;
@@ -21,6 +26,7 @@ import io.mandate.etcdapi.DowngradeRequest;
 import io.mandate.etcdapi.HashKVRequest;
 import io.mandate.etcdapi.HashKVResponse;
 import io.mandate.etcdapi.HashRequest;
+import io.mandate.etcdapi.MaintenanceGrpc;
 import io.mandate.etcdapi.Member;
 import io.mandate.etcdapi.MemberAddRequest;
 import io.mandate.etcdapi.MemberListRequest;
@@ -44,16 +50,20 @@ import io.mandate.server.etcd.maintenance.MaintenanceService;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicationException.Kind;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -337,24 +347,51 @@ class OperatorServicesTest {
         assertThat(refusal.getStatus().getDescription()).contains("etcdserverpb." + method);
     }
 
-    @Test
-    void aHashThatTheFullExecutorRefusesFailsWithEtcdsText() {
+    private MaintenanceService maintenanceOn(Executor executor) {
         AccessControl access = new AccessControl(
                 api.replica,
                 new Tokens(AuthOptions.DEFAULT, api.replica, InstantSource.system()),
                 false,
                 Runnable::run,
                 Runnable::run);
-        MaintenanceService full = new MaintenanceService(
+        return new MaintenanceService(
                 api.replica,
                 List.of(api.replica),
                 api.members,
                 access,
                 new Headers(api.replica),
-                task -> {
-                    throw new RejectedExecutionException();
-                },
+                executor,
+                executor,
                 api.api.groupQuotaBytes());
+    }
+
+    @Test
+    void aSnapshotWhoseThreadHangsFailsWhenItsPinIsRevoked() throws IOException {
+        CompletableFuture<Runnable> neverRun = new CompletableFuture<>();
+        String name = InProcessServerBuilder.generateName();
+        Server server = InProcessServerBuilder.forName(name)
+                .addService(maintenanceOn(neverRun::complete))
+                .build()
+                .start();
+        ManagedChannel channel = InProcessChannelBuilder.forName(name).build();
+        try {
+            Iterator<SnapshotResponse> responses = MaintenanceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(1, TimeUnit.MINUTES)
+                    .snapshot(SnapshotRequest.getDefaultInstance());
+            eventually("the capture", neverRun::isDone);
+            api.replica.keyspace().pins().forEach(pin -> pin.revoke("it hangs"));
+            assertThatThrownBy(responses::next).hasMessageContainingAll("UNAVAILABLE", "it hangs");
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    @Test
+    void aHashThatTheFullExecutorRefusesFailsWithEtcdsText() {
+        MaintenanceService full = maintenanceOn(task -> {
+            throw new RejectedExecutionException();
+        });
         CompletableFuture<HashKVResponse> response = new CompletableFuture<>();
         full.hashKV(HashKVRequest.getDefaultInstance(), new StreamObserver<>() {
             @Override

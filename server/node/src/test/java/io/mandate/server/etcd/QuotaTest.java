@@ -9,8 +9,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +70,26 @@ class QuotaTest {
                     Bytes.utf8("a"), Bytes.utf8("x".repeat(SHARE_BYTES)), 0, false, false, false)));
 
             eventually("the alarm", () -> !api.replica.keyspace().alarms().isEmpty());
+        }
+    }
+
+    @Test
+    void historyThatOnlyAPinKeepsRaisesNoAlarmButDataDo() {
+        try (EtcdApiFixture api = smallNode();
+                KeyspaceSnapshot backup = api.replica.snapshot().join()) {
+            for (int i = 0; i < 40; i++) {
+                long revision =
+                        api.kv().put(put("a", "x".repeat(1_000))).getHeader().getRevision();
+                api.replica.propose(Request.of(new Command.Compact(revision))).join();
+            }
+            assertThat(api.replica.keyspace().sizeBytes()).isGreaterThan(SHARE_BYTES);
+            assertThat(backup.nextChunk()).isPresent();
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 40; i++) {
+                            api.kv().put(put("b" + i, "x".repeat(1_000)));
+                        }
+                    })
+                    .hasMessageContaining(NO_SPACE);
         }
     }
 }

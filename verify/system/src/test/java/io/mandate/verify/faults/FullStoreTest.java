@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,7 +92,13 @@ class FullStoreTest {
         run(values, 1_024, 16, "-XX:+UseG1GC", "-XX:G1HeapRegionSize=8m");
     }
 
-    /** @param collector what the launcher chooses for this heap */
+    /** As a node that is embedded: the regions have the JVM's default size, and the largest value takes two. */
+    @Tag("long")
+    @Test
+    void withSmallRegions() throws Exception {
+        run(Values.LARGEST_ALLOWED, 256, 6, "-XX:+UseG1GC", "-XX:G1HeapRegionSize=1m");
+    }
+
     private void run(Values values, int heapMegabytes, int clientsPerNode, String collector, String tuning)
             throws Exception {
         ServerBinary binary =

@@ -7,6 +7,7 @@ import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.KeyspaceReleasedException;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.PinRevokedException;
 import io.mandate.keyspace.api.RequestRules;
 import io.mandate.server.loop.Stall;
 import io.mandate.server.meter.GoNames;
@@ -207,7 +208,7 @@ public final class EtcdErrors {
         if (cause instanceof StatusRuntimeException || cause instanceof StatusException) {
             return Status.fromThrowable(cause);
         }
-        if (cause instanceof KeyspaceReleasedException) {
+        if (cause instanceof KeyspaceReleasedException || cause instanceof PinRevokedException) {
             return Status.UNAVAILABLE.withDescription("mandate: " + cause.getMessage());
         }
         if (cause instanceof CancellationException) {

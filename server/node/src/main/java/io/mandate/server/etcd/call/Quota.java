@@ -40,6 +40,9 @@ public final class Quota implements StateMachineListener {
 
     private static final int COPIES = 16;
 
+    /** For the largest values the bound of {@link #COPIES} is too low: so many of them may take all of the share. */
+    private static final int COPIES_OF_LARGEST = 8;
+
     /** Smaller writes are not reserved: the limit of calls in progress bounds their sum. */
     private static final int RESERVED_BYTES_MIN = 1 << 10;
 
@@ -74,14 +77,27 @@ public final class Quota implements StateMachineListener {
         long growth = requestBytes + (command instanceof TxnOperation operation ? beyondItsBytes(operation) : 0);
         long reserved = growth < RESERVED_BYTES_MIN ? 0 : growth;
         long coming = reserved == 0 ? admittedBytes.get() + growth : admittedBytes.addAndGet(reserved);
-        if (keyspace.sizeInQuotaBytes() + coming > quotaBytes
-                || exceedsMemory(keyspace, coming)
-                || lacksRoomForCopies(keyspace, coming, requestBytes)) {
+        if (exceeds(keyspace, coming, requestBytes)
+                && exceeds(keyspace, coming - pinnedBytes(keyspace), requestBytes)) {
             release(reserved);
             raiseAlarm(keyspace);
             return -1;
         }
         return reserved;
+    }
+
+    private boolean exceeds(Keyspace keyspace, long moreBytes, int requestBytes) {
+        return keyspace.sizeInQuotaBytes() + moreBytes > quotaBytes
+                || exceedsMemory(keyspace, moreBytes)
+                || lacksRoomForCopies(keyspace, moreBytes, requestBytes);
+    }
+
+    /**
+     * The most history that is only there because of a pin. A backup must not make a store full: if the memory is
+     * needed, the entry waits before it is applied, and that ends the pin in time.
+     */
+    private static long pinnedBytes(Keyspace keyspace) {
+        return keyspace.isTrimHeldBack() ? keyspace.sizeInQuotaBytes() - keyspace.sizeInUseBytes() : 0;
     }
 
     void release(long reserved) {
@@ -104,10 +120,13 @@ public final class Quota implements StateMachineListener {
 
     /**
      * The shares serve a value that is larger than they are, one at a time each: in a request, a log entry, an answer,
-     * a snapshot. A heap of less than 96 MB keeps room for those copies by storing fewer of the largest values.
+     * a snapshot. A heap of less than 64 such values keeps room for those copies by storing fewer of the largest
+     * values.
      */
     private boolean lacksRoomForCopies(Keyspace keyspace, long moreBytes, int requestBytes) {
-        long copies = Math.min((long) COPIES * requestBytes / groups, shareBytes * 3 / 4);
+        long each = requestBytes / groups;
+        long copies =
+                Math.max(Math.min(COPIES * each, shareBytes * 3 / 4), Math.min(COPIES_OF_LARGEST * each, shareBytes));
         return heapBytes(keyspace) + moreBytes + copies > heapBytesMax;
     }
 

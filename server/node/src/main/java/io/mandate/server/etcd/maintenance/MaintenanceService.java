@@ -54,13 +54,15 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final AccessControl access;
     private final Headers headers;
     private final Executor largeReads;
+    private final Executor snapshotFiles;
     private final long quotaBytes;
 
     /**
      * Creates the service.
      *
      * @param groups the replicas of all groups, which a snapshot contains
-     * @param largeReads the executor for hashes and snapshots
+     * @param largeReads the executor for hashes
+     * @param snapshotFiles the executor for the temporary files of snapshots, which may hang
      * @param quotaBytes the group's share of the space quota
      */
     public MaintenanceService(
@@ -70,6 +72,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             AccessControl access,
             Headers headers,
             Executor largeReads,
+            Executor snapshotFiles,
             long quotaBytes) {
         this.replica = replica;
         this.groups = groups;
@@ -77,6 +80,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         this.access = access;
         this.headers = headers;
         this.largeReads = largeReads;
+        this.snapshotFiles = snapshotFiles;
         this.quotaBytes = quotaBytes;
     }
 
@@ -242,7 +246,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> responses) {
         ServerCallStreamObserver<SnapshotResponse> stream = (ServerCallStreamObserver<SnapshotResponse>) responses;
-        SnapshotCall call = new SnapshotCall(stream, largeReads);
+        SnapshotCall call = new SnapshotCall(stream, snapshotFiles);
         List<Caller> inEachGroup = groups.stream().map(access::caller).toList();
         asRootWithoutCode()
                 .thenCompose(version -> Backup.captureLatest(groups))

@@ -1,24 +1,20 @@
 package io.mandate.server.etcd.maintenance;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mandate.etcdapi.SnapshotResponse;
 import io.mandate.server.backup.Backup;
+import io.mandate.server.backup.SpooledBackup;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.files.DiskFault;
+import io.mandate.server.files.Sha256;
 import io.mandate.server.meter.Quoted;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * to a temporary file, because its length is sent ahead and a slow client must not delay the removal of history. Sent
  * only as fast as the client reads.
  *
- * <p>Messages are sent under the lock. The file is written without it, so that a client's cancellation takes effect at
- * once.
+ * <p>The file is used under one lock, which only the executor takes, and messages are sent under another. So a
+ * temporary directory that hangs delays neither a cancellation nor the failure of the call. Thread-safe.
  */
 final class SnapshotCall {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCall.class);
@@ -37,17 +33,24 @@ final class SnapshotCall {
 
     private final ServerCallStreamObserver<SnapshotResponse> responses;
     private final Executor executor;
-    private @Nullable SpooledSnapshot spooled;
-    private long remainingBytes;
-    private boolean ended;
+    private final Object fileLock = new Object();
 
-    /** A complete file, open for reading from its start; closing it deletes it. */
-    private record SpooledSnapshot(FileChannel file, long sizeBytes, ByteString digest) {}
+    /** Whether a task waits for the executor, or for the file, to send more. */
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    /** Changed under the lock of the file. */
+    private volatile @Nullable SpooledBackup spooled;
+
+    /** The bytes before the digest that are not sent yet. Guarded by the lock of the file. */
+    private long remainingBytes;
+
+    /** Set under the lock of this call. */
+    private volatile boolean ended;
 
     SnapshotCall(ServerCallStreamObserver<SnapshotResponse> responses, Executor executor) {
         this.responses = responses;
         this.executor = executor;
-        responses.setOnReadyHandler(() -> execute(this::send));
+        responses.setOnReadyHandler(this::schedule);
         responses.setOnCancelHandler(this::end);
     }
 
@@ -56,126 +59,117 @@ final class SnapshotCall {
             fail(failure == null ? new AssertionError("neither a snapshot nor a failure") : failure);
             return;
         }
-        if (!execute(() -> spool(snapshot))) {
-            snapshot.close();
-        }
-    }
-
-    /**
-     * Runs {@code task} on the executor; returns whether it was accepted. If it was refused or throws, the call fails.
-     */
-    private boolean execute(Runnable task) {
+        snapshot.revoked().thenAccept(this::fail);
         try {
-            executor.execute(() -> {
-                try {
-                    task.run();
-                } catch (RuntimeException failed) {
-                    fail(failed);
-                }
-            });
-            return true;
-        } catch (RuntimeException refused) {
+            executor.execute(() -> spool(snapshot));
+        } catch (RejectedExecutionException refused) {
+            snapshot.close();
             fail(refused);
-            return false;
         }
     }
 
     private void spool(Backup snapshot) {
-        try (snapshot) {
-            Path path = Files.createTempFile("mandate-backup", ".tmp");
-            FileChannel file = FileChannel.open(
-                    path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
-            try {
-                start(write(snapshot, file));
-            } catch (IOException | RuntimeException failed) {
-                file.close();
-                throw failed;
+        try {
+            synchronized (fileLock) {
+                SpooledBackup written = SpooledBackup.of(snapshot);
+                spooled = written;
+                remainingBytes = written.remainingBytes() - Sha256.BYTES;
             }
         } catch (IOException failed) {
             LOG.error(
                     "backup-failed directory={} cause={}",
                     System.getProperty("java.io.tmpdir"),
                     Quoted.of(DiskFault.reason(failed)));
-            throw Status.INTERNAL
+            fail(Status.INTERNAL
                     .withDescription("mandate: cannot write the snapshot to the node's temporary directory"
                             + ": free space there, or name another one by the system property java.io.tmpdir")
-                    .asRuntimeException();
+                    .asRuntimeException());
+        } catch (RuntimeException failed) {
+            fail(failed);
         }
-        send();
+        schedule();
     }
 
-    private SpooledSnapshot write(Backup snapshot, FileChannel file) throws IOException {
-        ByteString digest = ByteString.copyFrom(snapshot.writeTo(Channels.newOutputStream(file)));
-        file.position(0);
-        return new SpooledSnapshot(file, file.size() - digest.size(), digest);
+    /** Has the executor send more, or close the file after the end. */
+    private void schedule() {
+        if (spooled != null && scheduled.compareAndSet(false, true)) {
+            try {
+                executor.execute(this::proceed);
+            } catch (RejectedExecutionException refused) {
+                fail(refused);
+                proceed();
+            }
+        }
     }
 
-    private synchronized void start(SpooledSnapshot written) throws IOException {
+    private void proceed() {
+        synchronized (fileLock) {
+            scheduled.set(false);
+            SpooledBackup source = spooled;
+            if (source == null) {
+                return;
+            }
+            try {
+                send(source);
+            } catch (IOException | RuntimeException failed) {
+                fail(failed);
+            }
+            if (ended) {
+                spooled = null;
+                close(source);
+            }
+        }
+    }
+
+    private void send(SpooledBackup source) throws IOException {
+        while (!ended && remainingBytes > 0 && responses.isReady()) {
+            byte[] chunk = source.read((int) Math.min(CHUNK_BYTES, remainingBytes));
+            remainingBytes -= chunk.length;
+            send(chunk, false);
+        }
+        if (!ended && remainingBytes == 0) {
+            send(source.read(Sha256.BYTES), true);
+        }
+    }
+
+    private synchronized void send(byte[] blob, boolean isLast) {
         if (ended) {
-            written.file.close();
-        } else {
-            spooled = written;
-            remainingBytes = written.sizeBytes;
-        }
-    }
-
-    private synchronized void send() {
-        SpooledSnapshot source = spooled;
-        if (source == null || ended) {
             return;
         }
-        while (remainingBytes > 0 && responses.isReady()) {
-            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, remainingBytes));
-            read(source.file, chunk);
-            remainingBytes -= chunk.limit();
-            responses.onNext(response(UnsafeByteOperations.unsafeWrap(chunk)));
-        }
-        if (remainingBytes == 0) {
-            responses.onNext(response(source.digest));
-            end();
+        responses.onNext(SnapshotResponse.newBuilder()
+                .setRemainingBytes(remainingBytes)
+                .setBlob(UnsafeByteOperations.unsafeWrap(blob))
+                .setVersion(EtcdApiOptions.REPORTED_VERSION)
+                .build());
+        if (isLast) {
+            ended = true;
             responses.onCompleted();
         }
     }
 
-    private static void read(FileChannel file, ByteBuffer chunk) {
+    private static void close(SpooledBackup source) {
         try {
-            while (chunk.hasRemaining()) {
-                if (file.read(chunk) < 0) {
-                    throw new IOException("the temporary file of the snapshot was truncated by another process");
-                }
-            }
-            chunk.flip();
+            source.close();
         } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+            LOG.warn("not-closed part=spooled-backup", failed);
         }
     }
 
-    private SnapshotResponse response(ByteString blob) {
-        return SnapshotResponse.newBuilder()
-                .setRemainingBytes(remainingBytes)
-                .setBlob(blob)
-                .setVersion(EtcdApiOptions.REPORTED_VERSION)
-                .build();
-    }
-
-    private synchronized void fail(Throwable failure) {
-        if (!ended) {
-            end();
+    private void fail(Throwable failure) {
+        if (end()) {
             responses.onError(EtcdErrors.of(failure).asRuntimeException());
         }
     }
 
-    /** Closes the file; no message is sent afterwards. */
-    private synchronized void end() {
-        ended = true;
-        SpooledSnapshot source = spooled;
-        spooled = null;
-        try {
-            if (source != null) {
-                source.file.close();
+    /** Returns false if the call had ended. No message is sent afterwards. */
+    private boolean end() {
+        synchronized (this) {
+            if (ended) {
+                return false;
             }
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+            ended = true;
         }
+        schedule();
+        return true;
     }
 }

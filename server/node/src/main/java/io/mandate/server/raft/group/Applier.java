@@ -3,6 +3,7 @@ package io.mandate.server.raft.group;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Pin;
 import io.mandate.keyspace.api.Request;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
@@ -10,6 +11,7 @@ import io.mandate.raft.Position;
 import io.mandate.raft.RaftCore;
 import io.mandate.raft.Snapshot;
 import io.mandate.raft.TermStart;
+import io.mandate.server.loop.Watched;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.proposal.Proposal;
 import io.mandate.server.raft.proposal.ProposalQueue;
@@ -45,6 +47,7 @@ final class Applier {
     private final GroupSnapshots snapshots;
     private final ProposalQueue queue;
     private final LeaderAnnouncer announcer;
+    private final PinRevoker pins;
 
     /** Applied, and answered when the listeners have been told. */
     private final List<Completion> completions = new ArrayList<>();
@@ -53,6 +56,15 @@ final class Applier {
     private volatile long appliedIndex;
     private volatile long committedIndex;
     private long appliedTerm;
+
+    /** Whether the next entry waits for the holder of a pin. */
+    private boolean heldUp;
+
+    /** Whether entries are committed and on the disk, and not applied. */
+    private boolean due;
+
+    /** Counts the entries that were applied, and the steps of trimming for which they have waited. */
+    private long progress;
 
     Applier(
             GroupContext context,
@@ -67,6 +79,7 @@ final class Applier {
         this.snapshots = snapshots;
         this.queue = queue;
         this.announcer = announcer;
+        this.pins = new PinRevoker(context.group(), context.loop().nanoTime());
     }
 
     long appliedIndex() {
@@ -95,7 +108,9 @@ final class Applier {
      */
     void install(Snapshot snapshot) {
         queue.restored(snapshot.last().index());
-        snapshots.load(snapshot, machine.release(), this::loaded);
+        Keyspace old = machine.release();
+        pins.released(old);
+        snapshots.load(snapshot, old, this::loaded);
     }
 
     private void loaded(Snapshot snapshot, Keyspace content) {
@@ -116,7 +131,9 @@ final class Applier {
     /** Applies what is committed and on this node's disk, or as much of it as fits into a turn. */
     void apply(RaftCore core) {
         long last = Math.min(committedIndex, core.durableIndex());
-        if (appliedIndex >= last || snapshots.isLoading()) {
+        heldUp = false;
+        due = appliedIndex < last && !snapshots.isLoading();
+        if (!due) {
             return;
         }
         if (!makeRoom()) {
@@ -147,7 +164,8 @@ final class Applier {
         if (snapshots.isDueAfter(appliedIndex - before, commands, bytes)) {
             save(core);
         }
-        if (appliedIndex < last) {
+        due = appliedIndex < last;
+        if (due) {
             context.loop().wake();
         }
     }
@@ -164,7 +182,11 @@ final class Applier {
 
     private void save(RaftCore core) {
         Position applied = new Position(appliedIndex, appliedTerm);
-        snapshots.save(core, new Snapshot(applied, core.configurationAt(appliedIndex)), machine.capture());
+        pins.snapshotBegins();
+        snapshots.save(
+                core,
+                new Snapshot(applied, core.configurationAt(appliedIndex)),
+                machine.capture().heldBy(Pin.Holder.SNAPSHOT));
     }
 
     /** Trims if the next entry waits for that; returns whether it can be applied. */
@@ -176,10 +198,25 @@ final class Applier {
             }
             if (!machine.trim()) {
                 // If a snapshot or a long read pins the history, the timer's next turn tries again.
-                return !machine.mustTrimFirst();
+                heldUp = machine.mustTrimFirst();
+                return !heldUp;
             }
+            progress++;
         }
         return true;
+    }
+
+    /** Revokes the pins that have kept others waiting for too long. */
+    void revokePins(long nowNanos) {
+        pins.look(machine.keyspace(), heldUp, nowNanos);
+    }
+
+    /**
+     * The progress while entries are due, as {@link Watched#task}. The log's writer and the loading of a snapshot are
+     * watched by themselves.
+     */
+    long task() {
+        return due ? progress : Watched.IDLE;
     }
 
     /** Whether committed entries wait to be applied. */
@@ -214,6 +251,7 @@ final class Applier {
     private void applied(Position position) {
         appliedTerm = position.term();
         appliedIndex = position.index();
+        progress++;
     }
 
     private void complete() {

@@ -8,6 +8,7 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Comparison;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Pin;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.memory.AnswerLimits;
@@ -111,7 +112,8 @@ final class KeyspaceMachine {
             }
             addUnpublished(request, result);
             if (request.command() instanceof Comparison step) {
-                listeners.forEach(listener -> listener.compared(step, this::capture));
+                listeners.forEach(
+                        listener -> listener.compared(step, () -> capture().heldBy(Pin.Holder.HASH)));
             }
             if (request.command() instanceof Command.FinishRecovery
                     || request.command() instanceof Command.RaiseRevision) {

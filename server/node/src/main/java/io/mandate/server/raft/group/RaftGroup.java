@@ -14,6 +14,7 @@ import io.mandate.raft.Snapshot;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
+import io.mandate.server.loop.Watched;
 import io.mandate.server.memory.Share;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.RaftSettings;
@@ -119,6 +120,11 @@ public final class RaftGroup {
         return snapshots;
     }
 
+    /** The applying of committed entries, which may stall. */
+    public Watched applying() {
+        return applier::task;
+    }
+
     /** Registers what other nodes ask this group. */
     public void handleCalls() {
         snapshots.handleCalls();
@@ -204,6 +210,7 @@ public final class RaftGroup {
         warnIfLeaderless(nowNanos);
         announcer.follow(raft);
         apply(raft); // what did not fit into the last turn, or has waited for a snapshot
+        applier.revokePins(nowNanos);
         applier.healFiles(raft);
         leaderCalls.expire(nowNanos);
         raft.wantCommits(machine.isAwaited() || queue.hasAppended());

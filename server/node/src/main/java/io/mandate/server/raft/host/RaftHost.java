@@ -117,7 +117,12 @@ public final class RaftHost implements AutoCloseable {
 
     /** Starts as another release. */
     RaftHost(ReplicaOptions given, PeerVersions versions) {
-        this(given, Identity.open(given), versions);
+        this(given, Identity.open(given), versions, MemoryBudget.ofThisJvm());
+    }
+
+    /** Starts as if it had another heap. */
+    RaftHost(ReplicaOptions given, MemoryBudget memory) {
+        this(given, Identity.open(given), PeerVersions.SUPPORTED, memory);
     }
 
     /** The node that a data directory belongs to; empty if that cannot be read. */
@@ -132,10 +137,11 @@ public final class RaftHost implements AutoCloseable {
      * @throws DamagedFileException if the cluster has not agreed; the files are unchanged then
      */
     public static RaftHost repaired(ReplicaOptions options, DamagedFileException damage) {
-        return new RaftHost(options, Identity.repair(options, damage), PeerVersions.SUPPORTED);
+        return new RaftHost(
+                options, Identity.repair(options, damage), PeerVersions.SUPPORTED, MemoryBudget.ofThisJvm());
     }
 
-    private RaftHost(ReplicaOptions given, Identity identity, PeerVersions versions) {
+    private RaftHost(ReplicaOptions given, Identity identity, PeerVersions versions, MemoryBudget memory) {
         this.flags = given;
         this.identity = identity;
         this.options = identity.options();
@@ -159,7 +165,7 @@ public final class RaftHost implements AutoCloseable {
                 watchedBackground,
                 logWriter,
                 RandomGenerator.of("L64X128MixRandom"),
-                MemoryBudget.ofThisJvm());
+                memory);
         admission.consult(driver.peers());
         driver.watch("snapshots", StallDetector.Duty.BACKGROUND, watchedBackground);
         driver.watch("peer-events", StallDetector.Duty.PEERS, transport.events());

@@ -107,6 +107,10 @@ final class StallDetector {
         this.nextLookNanos = loop.nanoTime();
         this.log = new Part("log-writer", Duty.LOG, timer(writes));
         parts.add(log);
+        for (RaftGroup group : groups) {
+            String name = groups.size() == 1 ? "apply" : "apply-" + group.number();
+            parts.add(new Part(name, Duty.CLIENTS, timer(group.applying())));
+        }
     }
 
     private StallTimer timer(Watched watched) {

@@ -97,6 +97,7 @@ public final class SnapshotFiles {
             for (Optional<byte[]> next = content.nextChunk(); next.isPresent(); next = content.nextChunk()) {
                 writer.append(ByteBuffer.wrap(next.get()));
             }
+            content.close(); // the fsync needs no pin
             StoredSnapshot stored = keep(new StoredSnapshot(writer.file(), writer.finish(), snapshot, Origin.SAVED));
             LOG.info(
                     "snapshot-saved file={} bytes={} millis={}",

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.keyspace.api.Pin;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.loop.Stall;
 import io.mandate.server.loop.WorkerLoop;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
@@ -76,6 +80,56 @@ class StallTest {
             eventually("the end of the stall", () -> stalled.stall().isEmpty());
             assertThat(TestCluster.read(stalled, "b")).isEqualTo("2");
             TestCluster.get(successor.moveLeader(id(stalled)));
+        }
+    }
+
+    private TestCluster clusterWithFourMegabytesOfData(int size) {
+        TestCluster cluster = new TestCluster(directory, size, 1_000_000);
+        for (long id = 1; id <= size; id++) {
+            cluster.start(id, MemoryBudget.ofHeap(8 << 20));
+        }
+        cluster.put(0, "a", "0");
+        cluster.all().forEach(replica -> TestCluster.readWhileLeadersMove(replica, "a"));
+        return cluster;
+    }
+
+    /** Returns the pin for which the leader's next entry waits. */
+    private static KeyspaceSnapshot fillWithPinnedHistory(TestCluster cluster, RaftReplica leader) {
+        KeyspaceSnapshot pinning = TestCluster.get(leader.snapshot());
+        for (int quarters = 0; quarters < 20; quarters++) {
+            TestCluster.put(leader, "large", "x".repeat(256 << 10));
+        }
+        cluster.propose(0, new Command.Compact(leader.keyspace().revision()));
+        TestCluster.put(leader, "a", "0");
+        return pinning;
+    }
+
+    @Test
+    void aLeaderThatDoesNotApplyGivesWayAndReturns() {
+        try (TestCluster cluster = clusterWithFourMegabytesOfData(3)) {
+            RaftReplica stalled = cluster.leader();
+            KeyspaceSnapshot pinning = fillWithPinnedHistory(cluster, stalled);
+
+            assertFails(write(stalled), Kind.LEADER_CHANGED);
+            TestCluster.put(successorOf(stalled, cluster), "b", "2");
+            assertThat(stalled.stall()).contains(new Stall("apply", true));
+
+            pinning.close();
+            eventually("the end of the stall", () -> stalled.stall().isEmpty());
+            assertThat(TestCluster.read(stalled, "b")).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void aSingleNodeRevokesThePinForWhichItsEntriesWait() {
+        try (TestCluster cluster = clusterWithFourMegabytesOfData(1)) {
+            RaftReplica only = cluster.leader();
+            KeyspaceSnapshot hash = fillWithPinnedHistory(cluster, only).heldBy(Pin.Holder.HASH);
+            write(only);
+
+            eventually("the write", () -> only.keyspace().sizeBytes() < 2 << 20);
+            assertThat(TestCluster.read(only, "a")).isEqualTo("1");
+            assertThatThrownBy(hash::dataHash).hasMessageContaining("writes have waited");
         }
     }
 

@@ -13,6 +13,7 @@ import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.FreePorts;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.raft.ReplicaOptions;
@@ -139,6 +140,10 @@ final class TestCluster implements AutoCloseable {
 
     RaftHost start(long id, ReplicaOptions options) {
         return start(id, options, PeerVersions.SUPPORTED);
+    }
+
+    RaftHost start(long id, MemoryBudget memory) {
+        return start(id, new RaftHost(options(id, false), memory));
     }
 
     /** Starts a member as another release. */

@@ -1,0 +1,40 @@
+package io.mandate.keyspace.api;
+
+/**
+ * Keeps the history from a revision on for a long read, whatever is compacted meanwhile. Compared by identity.
+ * Thread-safe.
+ */
+public interface Pin {
+
+    /** Who reads, which decides for how long others wait for it. */
+    enum Holder {
+        /** A read that compactions have overtaken several times. */
+        READ,
+        /** A hash of all data, for a client or for the comparison of replicas. */
+        HASH,
+        /** The node's own snapshot, without which its log cannot be shortened. */
+        SNAPSHOT,
+        /** A backup that is written straight to its directory, which may be a slow or remote one. */
+        BACKUP,
+        /** A backup that is written to a temporary file first. */
+        SPOOLED_BACKUP,
+        /** A captured snapshot whose holder has not named itself. */
+        OTHER
+    }
+
+    Holder holder();
+
+    long revision();
+
+    /** A number that changes as long as the holder of a captured snapshot reads chunks. */
+    long progress();
+
+    /** Whether it is neither closed nor revoked. */
+    boolean isHeld();
+
+    /**
+     * Frees what the pin keeps, without the help of its holder, whose read fails with a {@link PinRevokedException}. No
+     * effect unless it is held.
+     */
+    void revoke(String reason);
+}

@@ -1,0 +1,150 @@
+package io.mandate.server.raft.group;
+
+import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Pin;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Revokes the pins of a group that keep others waiting. A pin is <em>in the way</em> if it keeps compacted history, or
+ * a keyspace that a leader's snapshot replaces. It is <em>awaited</em> if entries, or that snapshot, wait for the
+ * memory. Runs on the node's loop.
+ *
+ * <table>
+ *   <caption>When a pin that is in the way is revoked</caption>
+ *   <tr><th>holder</th><th>after it has read nothing for</th><th>after it was awaited for</th></tr>
+ *   <tr><td>read, hash</td><td>–</td><td>3 s</td></tr>
+ *   <tr><td>backup</td><td>3 s</td><td>3 s; the next one is spooled</td></tr>
+ *   <tr><td>spooled backup</td><td>3 s</td><td>a minute</td></tr>
+ *   <tr><td>the node's snapshot</td><td>10 s, if it is awaited; twice as long each time in a row</td><td>–</td></tr>
+ *   <tr><td>others</td><td>–</td><td>a minute</td></tr>
+ * </table>
+ */
+final class PinRevoker {
+    private static final Logger LOG = LoggerFactory.getLogger(PinRevoker.class);
+
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The most that counts of the time between two looks: a pause of the process stops the holders too. */
+    private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /** Well below the timeout of a request, so that the writes which wait still succeed. */
+    private static final long SHORT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Enough to write any store that fits into a heap to a local disk. */
+    private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long SNAPSHOT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final class Times {
+        long progress;
+        long idleNanos;
+        long awaitedNanos;
+    }
+
+    private final int group;
+    private final Map<Pin, Times> times = new IdentityHashMap<>();
+
+    /** The pins of keyspaces that were given up. */
+    private final List<Pin> ofReleased = new ArrayList<>();
+
+    private long lookedNanos;
+    private long snapshotIdleNanosMax = SNAPSHOT_IDLE_NANOS;
+    private boolean snapshotRevoked;
+
+    PinRevoker(int group, long nowNanos) {
+        this.group = group;
+        this.lookedNanos = nowNanos;
+    }
+
+    /** A leader's snapshot is loaded when this keyspace has no pins any more. */
+    void released(Keyspace old) {
+        ofReleased.addAll(old.pins());
+    }
+
+    /** The node begins a snapshot. Its timeout grows until one succeeds, so that no disk is too slow for it. */
+    void snapshotBegins() {
+        snapshotIdleNanosMax = snapshotRevoked ? 2 * snapshotIdleNanosMax : SNAPSHOT_IDLE_NANOS;
+        snapshotRevoked = false;
+    }
+
+    /** Is called in each turn, with whether committed entries wait until history is trimmed. */
+    void look(Keyspace keyspace, boolean entriesWait, long nowNanos) {
+        if (nowNanos - lookedNanos < LOOK_NANOS) {
+            return;
+        }
+        long stepNanos = Math.min(nowNanos - lookedNanos, STEP_NANOS_MAX);
+        lookedNanos = nowNanos;
+        for (Pin pin : keyspace.pins()) {
+            boolean inTheWay = pin.revision() < keyspace.compactedRevision();
+            look(pin, inTheWay, inTheWay && entriesWait, stepNanos);
+        }
+        ofReleased.removeIf(pin -> !pin.isHeld());
+        ofReleased.forEach(pin -> look(pin, true, true, stepNanos));
+        times.keySet().removeIf(pin -> !pin.isHeld());
+    }
+
+    private void look(Pin pin, boolean inTheWay, boolean awaited, long stepNanos) {
+        Times own = times.get(pin);
+        if (own == null) {
+            times.put(pin, new Times());
+            return;
+        }
+        long progress = pin.progress();
+        own.idleNanos = progress == own.progress ? own.idleNanos + stepNanos : 0;
+        own.progress = progress;
+        if (awaited) {
+            long before = own.awaitedNanos;
+            own.awaitedNanos += stepNanos;
+            if (before < STEP_NANOS_MAX && own.awaitedNanos >= STEP_NANOS_MAX) {
+                LOG.warn(
+                        "apply-waits group={} holder={} until=\"it has read the data, or its pin is revoked\"",
+                        group,
+                        holderOf(pin));
+            }
+        }
+        if (inTheWay && own.idleNanos >= idleNanosMax(pin.holder(), awaited)) {
+            revoke(
+                    pin,
+                    "it has made no progress for " + TimeUnit.NANOSECONDS.toSeconds(own.idleNanos)
+                            + " s, and kept old data in memory");
+        } else if (own.awaitedNanos >= awaitedNanosMax(pin.holder())) {
+            revoke(
+                    pin,
+                    "writes have waited " + TimeUnit.NANOSECONDS.toSeconds(own.awaitedNanos)
+                            + " s for the memory of the old data that it kept");
+        }
+    }
+
+    private long idleNanosMax(Pin.Holder holder, boolean awaited) {
+        return switch (holder) {
+            case BACKUP, SPOOLED_BACKUP -> SHORT_NANOS;
+            case SNAPSHOT -> awaited ? snapshotIdleNanosMax : Long.MAX_VALUE;
+            case READ, HASH, OTHER -> Long.MAX_VALUE;
+        };
+    }
+
+    private static long awaitedNanosMax(Pin.Holder holder) {
+        return switch (holder) {
+            case READ, HASH, BACKUP -> SHORT_NANOS;
+            case SPOOLED_BACKUP, OTHER -> LONG_NANOS;
+            case SNAPSHOT -> Long.MAX_VALUE;
+        };
+    }
+
+    private void revoke(Pin pin, String reason) {
+        LOG.warn("pin-revoked group={} holder={} cause=\"{}\"", group, holderOf(pin), reason);
+        snapshotRevoked |= pin.holder() == Pin.Holder.SNAPSHOT;
+        pin.revoke(reason);
+    }
+
+    private static String holderOf(Pin pin) {
+        return pin.holder().name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
