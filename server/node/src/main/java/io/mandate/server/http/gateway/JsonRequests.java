@@ -63,9 +63,9 @@ final class JsonRequests {
     }
 
     private static boolean isPlainUtf8(ByteBuf body) {
+        boolean isAscii = body.forEachByte(octet -> octet > 0) < 0;
         return body.getByte(body.readerIndex()) != '`'
-                && body.bytesBefore((byte) 0) < 0
-                && ByteBufUtil.isText(body, StandardCharsets.UTF_8);
+                && (isAscii || (body.bytesBefore((byte) 0) < 0 && ByteBufUtil.isText(body, StandardCharsets.UTF_8)));
     }
 
     private static Reader copied(ByteBuf body) {
