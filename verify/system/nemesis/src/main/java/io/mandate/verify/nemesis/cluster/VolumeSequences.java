@@ -4,8 +4,10 @@ import static io.mandate.testkit.Eventually.holdsWithin;
 
 import io.mandate.verify.nemesis.cluster.Fault.Injected;
 import io.mandate.verify.process.Pause;
+import io.mandate.verify.process.ProcessCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Sequences in which a node comes back with less than it had. Some disk always keeps all acknowledged writes, so none
@@ -18,7 +20,6 @@ final class VolumeSequences {
     /** The leader has passed on what its members have acknowledged. */
     private static final Duration SEVERAL_HEARTBEATS = Duration.ofSeconds(1);
 
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(15);
     private static final String STATE = "--initial-cluster-state";
 
     private VolumeSequences() {}
@@ -74,9 +75,7 @@ final class VolumeSequences {
             victim.node().kill9();
             victim.node().wipe();
             testbed.launch(victim, STATE, state);
-            holdsWithin(
-                    JOIN_TIMEOUT,
-                    () -> !victim.node().isRunning() || victim.node().isHealthy());
+            awaitEndOr(victim, victim.node()::isHealthy);
             testbed.clients().requireProgress("while " + victim + " lacks its volume");
         }
         return () -> {
@@ -114,7 +113,7 @@ final class VolumeSequences {
         stale.forEach(testbed::awaitStarted);
         testbed.launch(complete, STATE, "existing");
         // Mandate logs that it asks for a place. etcd just listens.
-        holdsWithin(JOIN_TIMEOUT, () -> complete.hasLogged("joining") || complete.listens());
+        awaitEndOr(complete, () -> complete.hasLogged("joining") || complete.listens());
         testbed.clients().allowWait("while " + complete + " lacks its volume and " + restored + " has an old image");
         return () -> {
             returnVolume(testbed, complete);
@@ -122,6 +121,15 @@ final class VolumeSequences {
             Operator.replaceUnlessBack(testbed, complete, "a start without its volume");
             return true;
         };
+    }
+
+    /** A node that is killed before it has met the others would make the sequence harmless. */
+    private static void awaitEndOr(Machine machine, BooleanSupplier hasMetOthers) {
+        if (!holdsWithin(
+                ProcessCluster.READY_TIMEOUT, () -> !machine.node().isRunning() || hasMetOthers.getAsBoolean())) {
+            throw new IllegalStateException(machine + " has neither joined nor ended without its volume"
+                    + machine.process().logTail());
+        }
     }
 
     private static void returnVolume(Testbed testbed, Machine machine) {
