@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The violations in a range of seeds, by invariant. */
+/** The violations in a range of seeds, by invariant, and the excused seeds, by their excuse. */
 final class Findings {
     private static final int SEEDS_SHOWN = 10;
 
-    /** The seeds that violate one invariant. */
+    /** The seeds that violate one invariant, or have one excuse. */
     private static final class Found {
         final List<Long> firstSeeds = new ArrayList<>();
         final String firstMessage;
@@ -20,28 +20,42 @@ final class Findings {
         Found(String firstMessage) {
             this.firstMessage = firstMessage;
         }
+
+        void add(long seed) {
+            if (seeds++ < SEEDS_SHOWN) {
+                firstSeeds.add(seed);
+            }
+        }
     }
 
     private final Map<String, Found> byInvariant = new TreeMap<>();
+    private final Map<String, Found> byExcuse = new TreeMap<>();
     private long violatedSeeds;
 
-    /** @param violations the seed's messages, by invariant */
-    void add(long seed, Map<String, String> violations) {
-        violatedSeeds += violations.isEmpty() ? 0 : 1;
-        violations.forEach((invariant, message) -> {
-            Found found = byInvariant.computeIfAbsent(invariant, unseen -> new Found(message));
-            if (found.seeds++ < SEEDS_SHOWN) {
-                found.firstSeeds.add(seed);
-            }
-        });
+    void add(long seed, SeededKind.Run run) {
+        violatedSeeds += run.violations().isEmpty() ? 0 : 1;
+        run.violations()
+                .forEach((invariant, message) -> byInvariant
+                        .computeIfAbsent(invariant, unseen -> new Found(message))
+                        .add(seed));
+        String excuse = run.excuse();
+        if (excuse != null) {
+            byExcuse.computeIfAbsent(excuse, Found::new).add(seed);
+        }
+    }
+
+    long excusedSeeds() {
+        return byExcuse.values().stream().mapToLong(found -> found.seeds).sum();
     }
 
     long violatedSeeds() {
         return violatedSeeds;
     }
 
-    /** Prints each invariant with the command that replays its first seed. */
+    /** Prints each excuse, and each invariant with the command that replays its first seed. */
     void print(SeededKind kind, String fault, PrintStream out) {
+        byExcuse.forEach((excuse, found) -> out.printf(
+                Locale.ROOT, "  excused by %s: %,d seeds, first %s%n", excuse, found.seeds, found.firstSeeds));
         byInvariant.forEach((invariant, found) -> out.printf(
                 Locale.ROOT,
                 "  %s in %,d seeds, first %s%n    ./dev seed %s %d%s: %s%n",

@@ -26,7 +26,7 @@ public final class Replay {
     }
 
     static int run(List<String> arguments, PrintStream out, PrintStream err) {
-        String violation;
+        SeededKind.Run run;
         try {
             if (arguments.size() < 2 || arguments.size() > 3) {
                 throw new IllegalArgumentException("expected a simulation, a seed and at most one fault: " + arguments);
@@ -35,13 +35,15 @@ public final class Replay {
             SeededKind kind = SeededKind.named(arguments.get(0));
             String fault = arguments.size() == 3 ? arguments.get(2) : SeededKind.NONE;
             kind.requireFault(fault);
-            violation = kind.run(seed, fault, out::println).violation();
+            run = kind.run(seed, fault, out::println);
         } catch (IllegalArgumentException refused) {
             err.println("dev: " + refused.getMessage());
             return REFUSED;
         }
         String replayed = String.join(" ", arguments);
-        out.println(violation == null ? replayed + ": every invariant held" : replayed + ": VIOLATED " + violation);
+        String violation = run.violation();
+        String held = run.excuse() == null ? "every invariant held" : "excused by " + run.excuse();
+        out.println(violation == null ? replayed + ": " + held : replayed + ": VIOLATED " + violation);
         return violation == null ? HELD : VIOLATED;
     }
 

@@ -51,8 +51,21 @@ enum SeededKind {
      * @param violations the first violation of each invariant, by its name, in the order of time
      * @param totals the counts that belong into the first line of a sweep
      * @param counts further counts, such as the faults that took effect
+     * @param excuse why less than everything was demanded of a seed without a violation; null if everything was
      */
-    record Run(Map<String, String> violations, Map<String, Long> totals, Map<String, Long> counts) {
+    record Run(
+            Map<String, String> violations,
+            Map<String, Long> totals,
+            Map<String, Long> counts,
+            @Nullable String excuse) {
+        Run(Map<String, String> violations, Map<String, Long> totals, Map<String, Long> counts) {
+            this(violations, totals, counts, null);
+        }
+
+        Run excusedBy(String reason) {
+            return new Run(violations, totals, counts, reason);
+        }
+
         /** For a simulation that ends at its first violation, whose message begins with the invariant. */
         static Run endedBy(@Nullable String violation, Map<String, Long> totals, Map<String, Long> counts) {
             Map<String, String> violations = violation == null
@@ -158,7 +171,11 @@ enum SeededKind {
                 "terms", result.terms());
         Map<String, Long> faults = new TreeMap<>();
         result.faults().forEach((fault, count) -> faults.put(fault.toString(), count));
-        return Run.endedBy(result.violation(), new TreeMap<>(totals), faults);
+        Run run = Run.endedBy(result.violation(), new TreeMap<>(totals), faults);
+        return result.excused().keySet().stream()
+                .findFirst()
+                .map(excuse -> run.excusedBy(excuse.toString()))
+                .orElse(run);
     }
 
     /** Returns the constant of this name, in any case; {@code what} is its noun in the message of a refusal. */

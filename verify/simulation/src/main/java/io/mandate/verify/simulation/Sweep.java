@@ -73,12 +73,16 @@ public final class Sweep {
                 Run run = runSeed(kind, first + i, fault);
                 run.totals().forEach((what, count) -> totals.merge(what, count, Long::sum));
                 run.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
-                findings.add(first + i, run.violations());
+                findings.add(first + i, run);
                 done++;
             }
         }
         out.printf(Locale.ROOT, "%s: %,d seeds from %d, ", kind, done, first);
         totals.forEach((what, count) -> out.printf(Locale.ROOT, "%,d %s, ", count, what));
+        if (kind == SeededKind.STORE) {
+            long clean = done - findings.excusedSeeds() - findings.violatedSeeds();
+            out.printf(Locale.ROOT, "%,d seeds clean, %,d seeds excused, ", clean, findings.excusedSeeds());
+        }
         double seconds = (cpuNanos() - beginNanos) / 1e9;
         out.printf(Locale.ROOT, "%,d seeds violated, %.1f s of CPU time%n", findings.violatedSeeds(), seconds);
         counts.forEach((what, count) -> out.printf(Locale.ROOT, "  %,11d %s%n", count, what));

@@ -42,7 +42,7 @@ class SweepTest {
         assertThat(sweep("store 1 30 damage")).isEqualTo(Replay.HELD);
         assertThat(sweep("raft 1 10")).isEqualTo(Replay.HELD);
         assertThat(printed.toString(StandardCharsets.UTF_8))
-                .contains("store: 9 seeds from 1, ", " replaced disks", "raft: 10 seeds from 1, ", " crashes")
+                .contains("store: 6 seeds from 1, ", " replaced disks", "raft: 10 seeds from 1, ", " crashes")
                 .doesNotContain("hung disks");
     }
 

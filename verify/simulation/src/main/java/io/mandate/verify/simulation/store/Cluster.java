@@ -10,12 +10,14 @@ final class Cluster {
     final Workload workload;
     final MemberChanges changes;
     final Progress progress;
+    final OldImages images;
 
     Cluster(Environment environment) {
         this.environment = environment;
         this.workload = new Workload(environment);
         this.changes = new MemberChanges(environment);
         this.progress = new Progress(environment, workload);
+        this.images = new OldImages(environment);
     }
 
     /**

@@ -21,7 +21,9 @@ final class Crashes {
         this.random = environment.random;
         this.workload = workload;
         this.changeMembers = changeMembers;
-        this.pauseNanosMax = random.nextInt(3) == 0 ? 100 * MILLIS : 600 * MILLIS;
+        // Mishaps are crashes too, and do harm only to a store that has worked in between.
+        int calm = environment.profile == Profile.MISHAPS ? 4 : 1;
+        this.pauseNanosMax = calm * (random.nextInt(3) == 0 ? 100 * MILLIS : 600 * MILLIS);
     }
 
     void start() {
@@ -38,9 +40,7 @@ final class Crashes {
         if (!environment.isFaulty()) {
             return;
         }
-        if (!environment.isSpared()) {
-            disturb(environment.anyMachine());
-        }
+        disturb(environment.anyMachine());
         environment.timeline.in(random.nextLong(pauseNanosMax), this::disturb);
     }
 
@@ -57,18 +57,7 @@ final class Crashes {
             case 11 -> machine.stop(() -> {});
             case 12, 13 -> changeMembers.run();
             case 14 -> workload.burst();
-            default -> moveLeader(machine);
-        }
-    }
-
-    private void moveLeader(Machine to) {
-        int group = random.nextInt(environment.settings.groups());
-        for (Machine machine : environment.machines()) {
-            machine.call(group, at -> {
-                if (at.replica().status().isLeader()) {
-                    at.replica().moveLeader(to.id());
-                }
-            });
+            default -> environment.moveLeader(random.nextInt(environment.settings.groups()), machine);
         }
     }
 }

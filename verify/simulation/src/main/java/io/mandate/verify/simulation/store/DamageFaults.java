@@ -23,18 +23,19 @@ final class DamageFaults {
     private final long pauseNanosMax;
     private boolean stopped;
 
-    DamageFaults(Environment environment, Workload workload, Minority minority) {
+    DamageFaults(Environment environment, Workload workload, Minority minority, OldImages images) {
         this.workload = workload;
         this.environment = environment;
         this.random = environment.random;
         this.minority = minority;
-        this.images = new OldImages(environment, minority);
+        this.images = images;
         this.pauseNanosMax = (500 * MILLIS) << random.nextInt(3);
     }
 
     /** The first fault waits until there is something to lose. */
     void start() {
-        environment.timeline.in(random.nextLong(1_500 * MILLIS), images::take);
+        images.afterProof(this::perhapsLose);
+        environment.timeline.in(random.nextLong(1_500 * MILLIS), this::takeImage);
         environment.timeline.in(1_000 * MILLIS + random.nextLong(2_000 * MILLIS), this::keepStriking);
     }
 
@@ -66,7 +67,7 @@ final class DamageFaults {
     private void keepStriking() {
         if (!stopped) {
             long lagNanos = environment.isFaulty() && random.nextBoolean() ? random.nextLong(800 * MILLIS) : 0;
-            if (lagNanos > 0 && !environment.isSpared()) {
+            if (lagNanos > 0) {
                 leaveBehind(environment.anyMachine());
             }
             environment.timeline.in(lagNanos, this::strike);
@@ -84,17 +85,39 @@ final class DamageFaults {
     }
 
     private void strike() {
-        if (stopped || environment.isSpared()) {
+        if (stopped) {
             return;
         }
         if (random.nextInt(4) == 0) {
-            images.goBack();
-            images.take();
+            images.machines().stream().filter(minority::admits).findFirst().ifPresent(this::goBack);
+            takeImage();
         } else {
             minority.pick().ifPresent(this::strike);
             if (random.nextBoolean()) {
                 environment.healNetwork();
             }
+        }
+    }
+
+    /** Of any disk that is whole, unless there is one already. */
+    private void takeImage() {
+        Machine machine = environment.anyMachine();
+        if (images.machines().isEmpty() && !minority.contains(machine)) {
+            images.take(machine);
+        }
+    }
+
+    private void goBack(Machine machine) {
+        minority.add(machine);
+        images.goBack(machine);
+        machine.setDamaged(true);
+        machine.heal();
+    }
+
+    private void perhapsLose(Machine reminding) {
+        if (environment.isFaulty() && random.nextInt(4) > 0) {
+            reminding.losePower();
+            environment.healNetwork();
         }
     }
 
@@ -114,7 +137,7 @@ final class DamageFaults {
      */
     private void atRest(Machine machine, Runnable damage) {
         Runnable ended = () -> {
-            if (!stopped && !environment.isSpared() && minority.admits(machine)) {
+            if (!stopped && minority.admits(machine)) {
                 damage.run();
                 if (environment.isFaulty() && random.nextBoolean()) {
                     environment.machines().forEach(Machine::kill);

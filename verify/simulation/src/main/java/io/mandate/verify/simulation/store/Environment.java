@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -53,7 +54,7 @@ final class Environment {
 
     /** Sees each frame of messages that a node takes from another. */
     interface FrameObserver {
-        void received(Machine from, NodeProcess to, ByteBuf frame);
+        void received(NodeProcess from, NodeProcess to, ByteBuf frame);
     }
 
     private record Direction(long from, long to) {}
@@ -62,6 +63,7 @@ final class Environment {
     final SplittableRandom random;
     final RaftSettings settings;
     final MemoryBudget memory;
+    final Profile profile;
     final Origin origin;
 
     /** The length of the longest value: in some seeds a snapshot, or an entry, needs several messages. */
@@ -69,6 +71,9 @@ final class Environment {
 
     /** What a file of the log must have room for. */
     final int entryBytesMax;
+
+    /** Whether some leases are long enough for a checkpoint. The seed must wait for their end, so few have them. */
+    final boolean hasLongLeases;
 
     /** By member id. */
     private final Map<Long, Machine> machines = new TreeMap<>();
@@ -80,7 +85,9 @@ final class Environment {
     private final Set<Direction> cuts = new HashSet<>();
     private Conditions conditions;
     private boolean faulty = true;
-    private boolean spared;
+    private @Nullable Excuse excuse;
+    private long partNanos;
+    private BiConsumer<Machine, Machine> parts = (from, to) -> {};
     private FrameObserver frames = (from, to, frame) -> {};
 
     /** The machine whose node does something now. */
@@ -90,9 +97,16 @@ final class Environment {
         this.timeline = timeline;
         this.random = random;
         this.settings = settings;
+        this.profile = profile;
         this.origin = origin;
-        this.valueBytesMax = profile != Profile.MEMORY && random.nextInt(30) == 0 ? 400_000 : 20;
-        this.entryBytesMax = profile == Profile.MEMORY ? 2 * settings.requestBytesMax() : 4 * valueBytesMax;
+        boolean plain = profile != Profile.MEMORY && profile != Profile.TRANSFERS;
+        this.valueBytesMax = plain && random.nextInt(30) == 0 ? 400_000 : 20;
+        this.entryBytesMax = switch (profile) {
+            case MEMORY -> 2 * settings.requestBytesMax();
+            case TRANSFERS -> 4 * SlowTransfers.VALUE_BYTES;
+            default -> 4 * valueBytesMax;
+        };
+        this.hasLongLeases = plain && random.nextInt(profile == Profile.CRASHES ? 2 : 8) == 0;
         this.memory = profile == Profile.MEMORY
                 ? LargeRequests.budget(random, settings.groups())
                 : MemoryBudget.ofHeap(1L << 30);
@@ -137,6 +151,20 @@ final class Environment {
         return faults;
     }
 
+    /** Less than everything is demanded of this seed. The first reason counts. */
+    void excuse(Excuse reason) {
+        tell("the seed", "is excused by " + reason);
+        excuse = excuse == null ? reason : excuse;
+    }
+
+    Optional<Excuse> excuse() {
+        return Optional.ofNullable(excuse);
+    }
+
+    long electionTimeoutNanos() {
+        return settings.electionTimeoutMillis() * MILLIS;
+    }
+
     Conditions conditions() {
         return conditions;
     }
@@ -146,12 +174,17 @@ final class Environment {
     }
 
     /** The members that were decided last, as far as a running node knows. */
-    List<Machine> members() {
+    Optional<Members> latestMembers() {
         return machineList.stream()
                 .map(Machine::process)
                 .filter(Objects::nonNull)
                 .map(process -> process.driver().members().members())
-                .max(Comparator.comparing(Members::version))
+                .max(Comparator.comparing(Members::version));
+    }
+
+    /** The machines of the {@link #latestMembers}. */
+    List<Machine> members() {
+        return latestMembers()
                 .map(latest -> machineList.stream()
                         .filter(machine -> latest.contains(machine.id()))
                         .toList())
@@ -165,6 +198,16 @@ final class Environment {
                 .filter(ReplicaStatus::isLeader)
                 .max(Comparator.comparingLong(ReplicaStatus::term))
                 .map(leader -> machines.get(leader.memberId()));
+    }
+
+    void moveLeader(int group, Machine to) {
+        for (Machine machine : machineList) {
+            machine.call(group, at -> {
+                if (at.replica().status().isLeader()) {
+                    at.replica().moveLeader(to.id());
+                }
+            });
+        }
     }
 
     /** A member's machine; null if it does not exist yet. */
@@ -213,12 +256,6 @@ final class Environment {
         }
     }
 
-    /** Heals both directions between two machines. */
-    void join(long one, long other) {
-        cuts.remove(new Direction(one, other));
-        cuts.remove(new Direction(other, one));
-    }
-
     void observeFrames(FrameObserver observer) {
         frames = observer;
     }
@@ -248,13 +285,24 @@ final class Environment {
         return faulty;
     }
 
-    /** Whether no new fault may begin for the moment. */
-    boolean isSpared() {
-        return spared;
+    /**
+     * From now on each part of a snapshot takes so long. It stands for the many parts of a large snapshot, between
+     * which other messages pass.
+     *
+     * @param observer is told the sender and the receiver of each part
+     */
+    void slowDownTransfers(long nanos, BiConsumer<Machine, Machine> observer) {
+        partNanos = nanos;
+        parts = observer;
     }
 
-    void spare(boolean fromNowOn) {
-        spared = fromNowOn;
+    /** Returns how much longer than a message this part of a snapshot takes. */
+    long sendPart(Machine from, Machine to) {
+        if (partNanos > 0) {
+            count(Fault.SLOW_SNAPSHOT_PARTS);
+            parts.accept(from, to);
+        }
+        return partNanos;
     }
 
     /** Runs {@code arrival} after the way from one machine to another, or {@code lost} if that is cut by then. */

@@ -14,10 +14,15 @@ public enum Fault {
     LOST_TAILS,
     LOST_FILES,
     OLD_IMAGES,
-    /** Old images of which the proof came too late. That is outside the fault model, and ends the seed. */
-    OLD_IMAGES_WITHOUT_PROOF,
-    /** Times that no leader could be elected without a faulty member, because a healthy one was in doubt. */
-    ELECTIONS_THAT_WAITED,
+    /** Times that a majority of the disks went back to their images at once. */
+    RESTORED_MAJORITIES,
+    /** Nodes that asked for their own place with an empty disk, while their volume was whole. */
+    STARTS_WITHOUT_A_VOLUME,
+    /** Parts of snapshots that took long. */
+    SLOW_SNAPSHOT_PARTS,
+    LEADERS_LOST_ON_SLOW_DISKS,
+    /** Leases that were long enough for a checkpoint, and were ended by a later leader than had granted them. */
+    INHERITED_LONG_LEASES,
     /** Nodes that started without complaint on files in which bits had flipped while they ran. */
     SCRUBBED_DISKS,
     /** Disks that have failed a write or an fsync. */

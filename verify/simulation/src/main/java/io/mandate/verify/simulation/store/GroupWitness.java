@@ -3,6 +3,7 @@ package io.mandate.verify.simulation.store;
 import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
+import io.mandate.raft.Position;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.server.raft.StateMachineListener;
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  * Raft thesis, figure 3.2.
  */
 final class GroupWitness {
+    /** Notified of each new leader, before it is judged. */
+    interface ElectionObserver {
+        void elected(int group, long term, Machine leader);
+    }
+
     /** A machine whose node leads since then. */
     record Leadership(Machine machine, long sinceNanos) {}
 
@@ -60,6 +66,15 @@ final class GroupWitness {
         }
     }
 
+    private static final class Reign {
+        final long fromNanos;
+        long untilNanos;
+
+        Reign(long fromNanos) {
+            this.fromNanos = fromNanos;
+        }
+    }
+
     /** After every so many entries, the contents of the replicas are compared. */
     private static final long COMPARED_ENTRIES = 16;
 
@@ -71,6 +86,9 @@ final class GroupWitness {
 
     /** By term, from when the node knew that it leads. */
     private final Map<Long, Leadership> leaderships = new HashMap<>();
+
+    /** By term, the first and the last time at which a node was seen to hold that it leads. */
+    private final Map<Long, Reign> reigns = new HashMap<>();
 
     /** Of the whole content after an entry, by its index. */
     private final Map<Long, Long> hashes = new HashMap<>();
@@ -87,6 +105,8 @@ final class GroupWitness {
     private long highestTerm;
     private int snapshots;
     private LeaseObserver leases = (leaseId, leader) -> {};
+    private ElectionObserver elections = (number, term, leader) -> {};
+    private boolean judged = true;
 
     /**
      * Creates the witness of a group.
@@ -135,6 +155,66 @@ final class GroupWitness {
         leases = observer;
     }
 
+    void observeElections(ElectionObserver observer) {
+        elections = observer;
+    }
+
+    /** Whether a term from the first to the last of these has had a leader. */
+    boolean hadLeaderIn(long firstTerm, long lastTerm) {
+        return leaders.keySet().stream().anyMatch(term -> term >= firstTerm && term <= lastTerm);
+    }
+
+    /** For how long nodes have held that they lead, since then. Two that did so at once count twice. */
+    long ledNanos(long sinceNanos) {
+        return reigns.values().stream()
+                .mapToLong(reign -> Math.max(0, reign.untilNanos - Math.max(sinceNanos, reign.fromNanos)))
+                .sum();
+    }
+
+    /** The last entry of a log, which may be in its snapshot. */
+    Position lastIn(SegmentLog log) {
+        long index = log.lastIndex(group);
+        Content last = log.read(group, index)
+                .map(Content::new)
+                .orElseGet(() -> index == 0 || index > committed.size()
+                        ? new Content(new byte[Long.BYTES])
+                        : committed.get((int) index - 1).entry());
+        return new Position(index, last.term());
+    }
+
+    /** Up to which a log, with its snapshot, has the committed entries. */
+    long committedIn(SegmentLog log) {
+        int index = (int) Math.min(log.lastIndex(group), committed.size());
+        while (index >= log.firstIndex(group)
+                && !Arrays.equals(
+                        committed.get(index - 1).entry().bytes,
+                        log.read(group, index).orElse(null))) {
+            index--;
+        }
+        return index;
+    }
+
+    /**
+     * No disk has a later term or more of the committed entries, so both may be given out again. Returns whether a
+     * committed entry is gone.
+     */
+    boolean forgetAfter(long term, long committedIndex) {
+        leaders.keySet().removeIf(led -> led > term);
+        if (committedIndex == committed.size()) {
+            return false;
+        }
+        committed.subList((int) committedIndex, committed.size()).clear();
+        committed.replaceAll(kept -> new Committed(kept.entry(), Math.min(kept.term(), term)));
+        hashes.keySet().removeIf(index -> index > committedIndex);
+        judged = false;
+        return true;
+    }
+
+    /** Whether what clients see is judged. After committed entries are gone, only the replicas are. */
+    boolean isJudged() {
+        return judged;
+    }
+
     /** What was applied, from {@link #firstRevision} on. */
     List<Event> history() {
         return history;
@@ -168,6 +248,7 @@ final class GroupWitness {
         private long appliedIndex;
         private long ledTerm;
         private long ledIndex;
+        private Reign reign = new Reign(0);
 
         private View(Machine machine, RaftReplica replica) {
             this.machine = machine;
@@ -220,7 +301,7 @@ final class GroupWitness {
             if (index % COMPARED_ENTRIES == 0 && index <= replica.status().appliedIndex()) {
                 compareContent();
             }
-            for (Applied applied : batch) {
+            for (Applied applied : judged ? batch : List.<Applied>of()) {
                 applied.events().forEach(this::applied);
                 for (Applied.LeaseChange change : applied.leaseChanges()) {
                     if (change instanceof Applied.LeaseEnded) {
@@ -274,6 +355,9 @@ final class GroupWitness {
         private void inspectLeader(SegmentLog opened, long term) {
             if (term != ledTerm) {
                 ledTerm = term;
+                reign = new Reign(timeline.nowNanos());
+                reigns.put(term, reign);
+                elections.elected(group, term, machine);
                 elected(opened, term);
             } else if (opened.lastIndex(group) < ledIndex) {
                 violated(
@@ -281,6 +365,7 @@ final class GroupWitness {
                         machine + " leads and removes entries after " + opened.lastIndex(group) + " of " + ledIndex);
             }
             ledIndex = opened.lastIndex(group);
+            reign.untilNanos = timeline.nowNanos();
         }
 
         private void elected(SegmentLog opened, long term) {

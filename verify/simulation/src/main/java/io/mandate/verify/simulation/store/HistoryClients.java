@@ -39,6 +39,11 @@ final class HistoryClients {
     /** The keys that are written without a lease; those with one follow. */
     static final int KEYS = 5;
 
+    /** The keys of large values follow this number, which no key of a lease reaches. */
+    private static final int FILLED_KEYS = 50_000;
+
+    private static final long FILL_POLL_NANOS = 20 * Environment.MILLIS;
+
     private final Environment environment;
     private final int group;
     private final List<Write> writes = new ArrayList<>();
@@ -73,8 +78,11 @@ final class HistoryClients {
 
         TxnOperation.Put put(long leaseId) {
             boolean padded = environment.random.nextInt(20) == 0;
-            String padding = " ".repeat(padded ? environment.random.nextInt(environment.valueBytesMax) : 0);
-            Bytes text = Bytes.utf8(value + padding);
+            return put(leaseId, padded ? environment.random.nextInt(environment.valueBytesMax) : 0);
+        }
+
+        private TxnOperation.Put put(long leaseId, int paddingBytes) {
+            Bytes text = Bytes.utf8(value + " ".repeat(paddingBytes));
             return new TxnOperation.Put(keyOf(key), text, leaseId, false, false, false);
         }
 
@@ -201,6 +209,30 @@ final class HistoryClients {
             unanswered.remove(write);
             write.ended(answer, failure);
         });
+    }
+
+    /** Writes large values to so many further keys, one after the other. Each is tried until it is acknowledged. */
+    void fill(int values, int bytes) {
+        if (values == 0) {
+            return;
+        }
+        NodeProcess process = environment.leaderOf(group).map(Machine::process).orElse(null);
+        if (process == null) {
+            environment.timeline.in(FILL_POLL_NANOS, () -> fill(values, bytes));
+            return;
+        }
+        Write write = begin(FILLED_KEYS + values);
+        unanswered.put(write, process);
+        process.machine().later(process, 0, () -> propose(process.group(group), write, write.put(0, bytes)));
+        environment.timeline.in(FILL_POLL_NANOS, () -> fillAfter(write, process, values, bytes));
+    }
+
+    private void fillAfter(Write write, NodeProcess process, int values, int bytes) {
+        if (unanswered.containsKey(write) && process.isRunning()) {
+            environment.timeline.in(FILL_POLL_NANOS, () -> fillAfter(write, process, values, bytes));
+        } else {
+            fill(write.outcome == ClientOperation.Outcome.APPLIED ? values - 1 : values, bytes);
+        }
     }
 
     /** Writes, and then waits for a read barrier. Runs {@code served} if both succeed. */

@@ -32,6 +32,9 @@ final class Machine {
 
     static final int PORT = 2380;
 
+    /** Longer than any seed. */
+    static final long FOR_GOOD = 3_600_000_000_000L;
+
     private static final long STOP_NANOS_MAX = 2_500_000_000L;
 
     /** How a node reports an exception that it did not expect. */
@@ -62,6 +65,7 @@ final class Machine {
     private boolean powered = true;
     private boolean retired;
     private @Nullable NodeProcess process;
+    private long downUntilNanos;
     private long pausedUntilNanos;
     private final List<Pause> pauses = new ArrayList<>();
 
@@ -156,6 +160,10 @@ final class Machine {
         damaged = fromNowOn;
     }
 
+    boolean isDamaged() {
+        return damaged;
+    }
+
     boolean refusesToStart() {
         return refusesToStart;
     }
@@ -167,13 +175,18 @@ final class Machine {
 
     /** @param beforeForce runs before each fsync of a file */
     SegmentLog openLog(Runnable beforeForce) {
+        SegmentLog log = openLogOn(disk, beforeForce);
+        initialized = true;
+        return log;
+    }
+
+    /** @param files the machine's disk, or a copy of it */
+    SegmentLog openLogOn(SimulatedDisk files, Runnable beforeForce) {
         try {
-            SegmentLog log = new SegmentLog(
-                    new LogDirectory(disk, "/data/log", beforeForce),
+            return new SegmentLog(
+                    new LogDirectory(files, "/data/log", beforeForce),
                     new SegmentLogOptions(
                             environment.settings.groups(), (16 << 10) + environment.entryBytesMax, 2, !initialized));
-            initialized = true;
-            return log;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -196,6 +209,11 @@ final class Machine {
                 .map(running -> running.driver().replicas().get(group).status());
     }
 
+    /** Whether the running node holds that it leads a group. */
+    boolean leads(int group) {
+        return status(group).filter(ReplicaStatus::isLeader).isPresent();
+    }
+
     /** Calls the node, if it runs, from another thread of its process. */
     void call(int group, Consumer<NodeProcess.Group> request) {
         NodeProcess called = process;
@@ -207,7 +225,7 @@ final class Machine {
 
     /** Starts a node, if none runs. */
     void start() {
-        if (process != null || retired || refusesToStart || health.hangs()) {
+        if (process != null || retired || refusesToStart || health.hangs() || isKeptDown()) {
             return;
         }
         environment.tell(this, "starts");
@@ -299,6 +317,23 @@ final class Machine {
     void kill() {
         countIfRunning(Fault.KILLS);
         end("is killed", true);
+    }
+
+    /** Kills the node, and lets nobody start it for so long. */
+    void keepDown(long nanos) {
+        kill();
+        environment.tell(this, "stays down for " + nanos / 1_000_000 + " ms");
+        downUntilNanos = environment.timeline.nowNanos() + nanos;
+    }
+
+    boolean isKeptDown() {
+        return environment.timeline.nowNanos() < downUntilNanos;
+    }
+
+    /** Starts the node, also if it was kept down. */
+    void release() {
+        downUntilNanos = 0;
+        start();
     }
 
     /** What was not forced may be lost, and nobody is told that the node is gone. */

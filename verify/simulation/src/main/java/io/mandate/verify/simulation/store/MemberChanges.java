@@ -6,6 +6,9 @@ import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.MemberRequest.Kind;
 import io.mandate.server.raft.Members;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -17,6 +20,10 @@ final class MemberChanges {
     private static final long FIRST_NEW_ID = 100;
 
     private final Environment environment;
+
+    /** The requests of nodes that have started without their volume. */
+    private final Map<Machine, MemberRequest> strays = new HashMap<>();
+
     private long nextId = FIRST_NEW_ID;
     private long learner;
     private boolean promoted;
@@ -68,8 +75,53 @@ final class MemberChanges {
     void replace(Machine lost, Consumer<Machine> joined) {
         environment.tell(lost, "gets an empty disk");
         lost.retire();
+        join(lost, requestForThePlaceOf(lost), joined);
+    }
+
+    private MemberRequest requestForThePlaceOf(Machine machine) {
         long id = nextId++;
-        join(lost, new MemberRequest(Kind.JOIN, id, lost.peerUrl(), new UUID(1, id), false), joined);
+        return new MemberRequest(Kind.JOIN, id, machine.peerUrl(), new UUID(1, id), false);
+    }
+
+    /**
+     * A node runs on an empty directory for a while, and asks for its own place. Then it has its volume again. If the
+     * cluster has given the place away by then, or turns the node away later, the operator leaves it the empty
+     * directory.
+     *
+     * @param replaced runs in that case
+     */
+    void startWithoutVolume(Machine machine, long nanos, Runnable replaced) {
+        if (machine.isRetired() || !machine.isInitialized()) {
+            return;
+        }
+        environment.tell(machine, "starts without its volume");
+        environment.count(Fault.STARTS_WITHOUT_A_VOLUME);
+        machine.keepDown(nanos);
+        boolean first = !strays.containsKey(machine);
+        MemberRequest request = strays.computeIfAbsent(machine, this::requestForThePlaceOf);
+        askWhileDown(machine, request, environment.timeline.nowNanos() + nanos);
+        if (first) {
+            awaitReplacement(machine, request, replaced);
+        }
+    }
+
+    private void askWhileDown(Machine machine, MemberRequest request, long untilNanos) {
+        if (machine.isKeptDown() && !machine.isRetired() && environment.timeline.nowNanos() < untilNanos) {
+            environment.machines().forEach(other -> ask(other, request, members -> {}));
+            environment.timeline.in(RETRY_NANOS, () -> askWhileDown(machine, request.again(), untilNanos));
+        }
+    }
+
+    private void awaitReplacement(Machine machine, MemberRequest request, Runnable replaced) {
+        Optional<Members> decided = environment.latestMembers().filter(members -> members.contains(request.id()));
+        if (decided.isPresent() && (machine.isRetired() || machine.isKeptDown())) {
+            machine.retire();
+            environment.replaced(machine);
+            environment.add(request.id(), decided.get());
+            replaced.run();
+        } else {
+            environment.timeline.in(100 * MILLIS, () -> awaitReplacement(machine, request, replaced));
+        }
     }
 
     private void join(Machine lost, MemberRequest request, Consumer<Machine> joined) {
@@ -87,16 +139,18 @@ final class MemberChanges {
     }
 
     private void ask(MemberRequest request, Consumer<Members> decided) {
-        environment
-                .anyMachine()
-                .call(
-                        0,
-                        at -> at.process().driver().members().change(request).whenComplete((members, failure) -> {
-                            environment.timeline.tell(() -> Environment.line(
-                                    "members", request + " -> " + (members == null ? failure : members)));
-                            if (members != null) {
-                                environment.timeline.in(0, () -> decided.accept(members));
-                            }
-                        }));
+        ask(environment.anyMachine(), request, decided);
+    }
+
+    private void ask(Machine through, MemberRequest request, Consumer<Members> decided) {
+        through.call(
+                0,
+                at -> at.process().driver().members().change(request).whenComplete((members, failure) -> {
+                    environment.timeline.tell(() ->
+                            Environment.line("members", request + " -> " + (members == null ? failure : members)));
+                    if (members != null) {
+                        environment.timeline.in(0, () -> decided.accept(members));
+                    }
+                }));
     }
 }

@@ -3,6 +3,7 @@ package io.mandate.verify.simulation.store;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
+import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
 import io.mandate.server.backup.RecoveryFinisher;
 import io.mandate.server.lease.LeaseKeeper;
@@ -119,7 +120,16 @@ final class NodeProcess {
 
     /** Whether the node holds that its log of a group may lack something that it has acknowledged. */
     boolean isInDoubt(int group) {
-        return log != null && EntryCodec.readBallot(log.note(group)).hasDoubt();
+        return log != null && ballot(group).hasDoubt();
+    }
+
+    /** The term, the vote and the doubt that the disk has. */
+    Ballot ballot(int group) {
+        return EntryCodec.readBallot(Objects.requireNonNull(log).note(group));
+    }
+
+    long lastIndex(int group) {
+        return Objects.requireNonNull(log).lastIndex(group);
     }
 
     /** The last step of an orderly stop. */

@@ -1,5 +1,6 @@
 package io.mandate.verify.simulation.store;
 
+import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
@@ -190,12 +191,14 @@ final class ProcessNetwork implements PeerNetwork {
         call[0] = new Call(response, timeout);
         link.calls.add(call[0]);
         Runnable lost = () -> loseIn(environment.random.nextLong(SILENT_NANOS_MAX), other);
+        boolean part = kind == PeerMessages.CHECKED_SNAPSHOT_PART;
         deliver(
                 other,
+                part ? environment.sendPart(machine, other.machine()) : 0,
                 lost,
                 () -> other.network()
                         .answer(new Destination(group, kind), request)
-                        .whenComplete((answer, failure) -> other.network().deliver(process, lost, () -> {
+                        .whenComplete((answer, failure) -> other.network().deliver(process, 0, lost, () -> {
                             if (failure != null) {
                                 fail(link, call[0], String.valueOf(failure.getMessage()));
                             } else if (link.calls.remove(call[0])) {
@@ -218,18 +221,19 @@ final class ProcessNetwork implements PeerNetwork {
     }
 
     /** Runs something on the loop of another process, after the way there. */
-    private void deliver(NodeProcess other, Runnable lost, Runnable arrival) {
+    private void deliver(NodeProcess other, long transferNanos, Runnable lost, Runnable arrival) {
+        long sendingNanos = process.loop().blockedNanos() + transferNanos;
         environment.deliver(
                 machine.id(),
                 other.machine().id(),
-                process.loop().blockedNanos(),
-                ifSent(() -> other.loop().execute(arrival)),
+                sendingNanos,
+                ifSent(sendingNanos, () -> other.loop().execute(arrival)),
                 lost);
     }
 
-    /** What a blocked loop sends never leaves if the process ends before the disk has answered. */
-    private Runnable ifSent(Runnable arrival) {
-        long sentNanos = environment.timeline.nowNanos() + process.loop().blockedNanos();
+    /** Nothing arrives if the process ends while its loop is still blocked, or in the middle of a transfer. */
+    private Runnable ifSent(long sendingNanos, Runnable arrival) {
+        long sentNanos = environment.timeline.nowNanos() + sendingNanos;
         return () -> {
             if (process.ranUntil(sentNanos)) {
                 arrival.run();
@@ -253,13 +257,13 @@ final class ProcessNetwork implements PeerNetwork {
                 machine.id(),
                 member,
                 process.loop().blockedNanos(),
-                ifSent(() -> other.loop().execute(() -> arrive(other, messages))));
+                ifSent(process.loop().blockedNanos(), () -> other.loop().execute(() -> arrive(other, messages))));
         return true;
     }
 
     private void arrive(NodeProcess other, ByteBuf messages) {
         other.driver().receive(machine.id(), messages.duplicate());
-        environment.frames().received(machine, other, messages.duplicate());
+        environment.frames().received(process, other, messages.duplicate());
     }
 
     @Override

@@ -16,10 +16,16 @@ public enum Profile {
     /** A group is filled to its quota, and gets large values, transactions and deletes. */
     MEMORY,
     /** The store is lost several times, and made anew from a backup or from one survivor. */
-    DISASTERS;
+    DISASTERS,
+    /** Any number of volumes go back to older images, machines stay down, and nodes start without their volumes. */
+    MISHAPS,
+    /** A snapshot takes longer than an election, and a bare majority needs it. */
+    TRANSFERS,
+    /** All disks need about an election timeout for an fsync, and a leader is lost. */
+    SLOWNESS;
 
     private static final List<Profile> CYCLE =
-            List.of(CRASHES, CRASHES, DAMAGE, CRASHES, STALLS, DAMAGE, CRASHES, MEMORY, DAMAGE, DISASTERS);
+            List.of(SLOWNESS, CRASHES, DAMAGE, MISHAPS, STALLS, DAMAGE, CRASHES, MEMORY, TRANSFERS, DISASTERS);
 
     /** The last decimal digit of a seed chooses its profile. */
     public static Profile of(long seed) {

@@ -30,6 +30,8 @@ final class Progress {
 
     private static final long PROBE_NANOS = 200 * MILLIS;
 
+    private static final int PROBES_MORE = 50;
+
     private record Place(Machine machine, int group) {
         @Override
         public String toString() {
@@ -49,6 +51,11 @@ final class Progress {
 
     /** Each healthy member acknowledges a new write, and then a linearizable read, in each group (S6). */
     void requireDespite(Predicate<Machine> faulty) {
+        requireDespite(faulty, 0);
+    }
+
+    /** @param allowedNanos what slow disks or transfers may add */
+    void requireDespite(Predicate<Machine> faulty, long allowedNanos) {
         Set<Place> served = new HashSet<>();
         Supplier<List<Place>> waiting = () -> environment.members().stream()
                 .filter(faulty.negate())
@@ -56,15 +63,16 @@ final class Progress {
                         IntStream.range(0, workload.groups().size()).mapToObj(group -> new Place(machine, group)))
                 .filter(place -> !served.contains(place))
                 .toList();
-        long nanosMax =
-                RECONNECT_NANOS_MAX + ELECTION_TIMEOUTS_MAX * environment.settings.electionTimeoutMillis() * MILLIS;
+        long nanosMax = RECONNECT_NANOS_MAX + ELECTION_TIMEOUTS_MAX * environment.electionTimeoutNanos() + allowedNanos;
         long untilNanos = timeline.nowNanos() + nanosMax;
-        await(nanosMax, PROBE_NANOS, () -> "while a minority is faulty, these serve: " + waiting.get(), () -> {
+        Supplier<String> what = () ->
+                "without " + environment.members().stream().filter(faulty).toList() + ", these serve: " + waiting.get();
+        await(nanosMax, PROBE_NANOS + allowedNanos / PROBES_MORE, what, () -> {
             List<Place> places = waiting.get();
             if (timeline.nowNanos() > untilNanos
                     && !places.isEmpty()
                     && places.stream().allMatch(place -> needsEveryVoter(place.group(), faulty))) {
-                environment.count(Fault.ELECTIONS_THAT_WAITED);
+                environment.excuse(Excuse.DOUBT);
                 return true;
             }
             for (Place place : places) {
@@ -77,6 +85,7 @@ final class Progress {
     /** A healthy member cannot tell its torn write from damage, and the faulty one may have the only other copy. */
     private boolean needsEveryVoter(int group, Predicate<Machine> faulty) {
         return environment.leaderOf(group).isEmpty()
+                && environment.members().stream().anyMatch(faulty)
                 && environment.members().stream()
                         .filter(faulty.negate())
                         .map(Machine::process)

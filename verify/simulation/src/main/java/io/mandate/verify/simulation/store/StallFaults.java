@@ -6,9 +6,6 @@ import java.util.SplittableRandom;
 
 /** The disks of a minority fail, are slow and hang: at first for a while, and at last until everything heals. */
 final class StallFaults {
-    /** Longer than any seed. */
-    private static final long LASTING_NANOS = 600_000 * MILLIS;
-
     private final Environment environment;
     private final SplittableRandom random;
     private final Minority minority;
@@ -30,10 +27,10 @@ final class StallFaults {
     void strikeForGood() {
         minority.pick().ifPresent(machine -> {
             if (random.nextBoolean()) {
-                slowDown(machine, LASTING_NANOS);
+                slowDown(machine, Machine.FOR_GOOD);
                 environment.timeline.runUntil(environment.timeline.nowNanos() + random.nextLong(1_000 * MILLIS));
             }
-            strike(machine, LASTING_NANOS);
+            strike(machine, Machine.FOR_GOOD);
         });
     }
 

@@ -7,10 +7,10 @@ import io.mandate.verify.simulation.timeline.Timeline;
 import io.mandate.verify.simulation.timeline.Violation;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +32,7 @@ public final class StoreSimulation {
      * @param leases the leases that have ended
      * @param snapshots how often a replica has got a leader's snapshot
      * @param faults how often each fault has taken effect, if at all
+     * @param excused the seeds without a violation of which less than everything was demanded, by their first excuse
      */
     public record Result(
             @Nullable String violation,
@@ -39,20 +40,25 @@ public final class StoreSimulation {
             long terms,
             long leases,
             long snapshots,
-            Map<Fault, Long> faults) {
-        public static final Result NOTHING = new Result(null, 0, 0, 0, 0, Map.of());
+            Map<Fault, Long> faults,
+            Map<Excuse, Long> excused) {
+        public static final Result NOTHING = new Result(null, 0, 0, 0, 0, Map.of(), Map.of());
 
         public Result plus(Result other) {
-            Map<Fault, Long> sum = new EnumMap<>(Fault.class);
-            sum.putAll(faults);
-            other.faults.forEach((fault, count) -> sum.merge(fault, count, Long::sum));
             return new Result(
                     violation == null ? other.violation : violation,
                     acknowledged + other.acknowledged,
                     terms + other.terms,
                     leases + other.leases,
                     snapshots + other.snapshots,
-                    Collections.unmodifiableMap(sum));
+                    merged(faults, other.faults),
+                    merged(excused, other.excused));
+        }
+
+        private static <K> Map<K, Long> merged(Map<K, Long> one, Map<K, Long> other) {
+            Map<K, Long> sum = new TreeMap<>(one);
+            other.forEach((key, count) -> sum.merge(key, count, Long::sum));
+            return Collections.unmodifiableMap(sum);
         }
     }
 
@@ -75,19 +81,31 @@ public final class StoreSimulation {
         this.random = new SplittableRandom(seed);
         long electionTimeoutMillis = 300 + random.nextLong(700);
         this.settings = new RaftSettings(
-                profile == Profile.MEMORY ? 2 : 1 + random.nextInt(3),
+                groups(),
                 electionTimeoutMillis / (4 + random.nextInt(6)),
                 electionTimeoutMillis,
                 snapshotCount(),
                 profile == Profile.MEMORY ? LargeRequests.REQUEST_BYTES_MAX : 1 << 20);
     }
 
-    /** Damage needs snapshots to strike. Memory is at risk when they are rare, as they are by default. */
+    private int groups() {
+        return switch (profile) {
+            case MEMORY -> 2;
+            case TRANSFERS -> SlowTransfers.GROUPS;
+            default -> 1 + random.nextInt(3);
+        };
+    }
+
+    /** Several profiles need snapshots. Memory is at risk when they are rare, as they are by default. */
     private long snapshotCount() {
         if (profile == Profile.MEMORY && random.nextBoolean()) {
             return RaftSettings.DEFAULT.snapshotCount();
         }
-        return profile == Profile.DAMAGE ? 4 + random.nextLong(8L << random.nextInt(4)) : 20 + random.nextLong(120);
+        return switch (profile) {
+            case DAMAGE, MISHAPS -> 4 + random.nextLong(8L << random.nextInt(4));
+            case TRANSFERS -> 4 + random.nextLong(8);
+            default -> 20 + random.nextLong(120);
+        };
     }
 
     /** Adds a line that a node has logged to the transcript. */
@@ -111,16 +129,26 @@ public final class StoreSimulation {
                 case STALLS -> stalls(cluster);
                 case MEMORY -> memory(cluster);
                 case DISASTERS -> new Disasters(random, this::create).run(cluster);
+                case MISHAPS -> mishaps(cluster);
+                case TRANSFERS -> new SlowTransfers(cluster).run();
+                case SLOWNESS -> SlowDisks.run(cluster);
             }
-        } catch (OldImages.OutsideFaultModel unprovable) {
-            latest().environment.tell("the seed", "ends: " + unprovable.getMessage());
         } catch (Violation found) {
             Environment environment = latest().environment;
-            if (!environment.faults().containsKey(Fault.OLD_IMAGES_WITHOUT_PROOF)) {
+            if (latest().images.excuses(found)) {
+                environment.tell("the seed", "ends: " + found.getMessage());
+                environment.excuse(Excuse.NO_PROOF);
+            } else {
                 violation = "at " + environment.timeline.nowNanos() / MILLIS + " ms: " + found.getMessage();
             }
         }
-        Result result = new Result(violation, 0, 0, 0, 0, Map.of());
+        Map<Excuse, Long> excused = violation != null
+                ? Map.of()
+                : latest().environment
+                        .excuse()
+                        .map(excuse -> Map.of(excuse, 1L))
+                        .orElse(Map.of());
+        Result result = new Result(violation, 0, 0, 0, 0, Map.of(), excused);
         return clusters.stream().map(StoreSimulation::totals).reduce(result, Result::plus);
     }
 
@@ -135,11 +163,35 @@ public final class StoreSimulation {
         cluster.start(cluster.changes::addOrRemove);
         cluster.runFor(FAULTY_MILLIS);
         cluster.finish(() -> true);
+        if (cluster.environment.hasLongLeases && cluster.environment.random.nextInt(4) == 0) {
+            cluster.workload.groups().get(0).holders().requireEndDespiteNewLeader(0, cluster.progress);
+        }
+    }
+
+    /** When all members run again, the store must serve, however long a snapshot takes. */
+    private void mishaps(Cluster cluster) {
+        Environment environment = cluster.environment;
+        Mishaps mishaps = new Mishaps(cluster);
+        long transferNanos = random.nextBoolean() ? 0 : random.nextLong(4 * environment.electionTimeoutNanos());
+        environment.slowDownTransfers(transferNanos, (from, to) -> {});
+        cluster.start(cluster.changes::grow);
+        mishaps.start();
+        cluster.runFor(FAULTY_MILLIS);
+        if (random.nextInt(4) == 0) {
+            mishaps.restoreAll();
+        }
+        environment.heal();
+        cluster.workload.slowDown();
+        cluster.runFor(1_000);
+        environment.machines().forEach(Machine::release);
+        cluster.progress.requireDespite(machine -> false, 4 * transferNanos);
+        environment.slowDownTransfers(0, (from, to) -> {});
+        cluster.finish(() -> true);
     }
 
     private static void damage(Cluster cluster) {
         Minority minority = new Minority(cluster.environment, cluster.changes);
-        DamageFaults faults = new DamageFaults(cluster.environment, cluster.workload, minority);
+        DamageFaults faults = new DamageFaults(cluster.environment, cluster.workload, minority, cluster.images);
         cluster.start(cluster.changes::grow);
         faults.start();
         cluster.runFor(FAULTY_MILLIS);
@@ -190,7 +242,8 @@ public final class StoreSimulation {
                 sum(witnesses, GroupWitness::terms),
                 sum(groups, group -> group.holders().ended()),
                 sum(witnesses, GroupWitness::snapshots),
-                cluster.environment.faults());
+                cluster.environment.faults(),
+                Map.of());
     }
 
     private static <T> long sum(List<T> parts, ToLongFunction<T> count) {

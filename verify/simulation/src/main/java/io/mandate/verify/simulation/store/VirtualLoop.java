@@ -11,6 +11,9 @@ import java.util.concurrent.FutureTask;
  * and it runs again only then.
  */
 final class VirtualLoop implements NodeLoop {
+    /** After a longer fsync the watchdog has relieved the loop. */
+    private static final long UNRELIEVED_NANOS_MAX = 160 * Environment.MILLIS;
+
     private final Environment environment;
     private final Machine machine;
     private final NodeProcess process;
@@ -31,8 +34,9 @@ final class VirtualLoop implements NodeLoop {
     /** The disk is being forced, by this loop or by another thread. */
     void force() {
         if (running) {
+            long slowNanos = machine.health().slowNanos();
             blockedNanos += environment.random.nextLong(environment.conditions().forceNanosMax())
-                    + machine.health().slowNanos();
+                    + (slowNanos > UNRELIEVED_NANOS_MAX ? 0 : slowNanos);
         }
         behindNanos = 0;
     }
@@ -69,10 +73,15 @@ final class VirtualLoop implements NodeLoop {
         schedule();
     }
 
-    /** If the disk hangs, another thread stands in for the loop's, so the loop goes on until the call returns. */
+    /** If the disk hangs or is very slow, another thread stands in for the loop's until the call returns. */
     @Override
     public void executeBlocking(Runnable call, Runnable then) {
-        execute(() -> callUnlessHung(call, then, 0));
+        long slowNanos = machine.health().slowNanos();
+        if (slowNanos > UNRELIEVED_NANOS_MAX) {
+            machine.later(process, slowNanos, () -> execute(() -> callUnlessHung(call, then, slowNanos)));
+        } else {
+            execute(() -> callUnlessHung(call, then, 0));
+        }
     }
 
     private void callUnlessHung(Runnable call, Runnable then, long hungNanos) {

@@ -81,7 +81,7 @@ final class WatchingClient {
 
         @Override
         public void events(long watchId, long revision, List<Event> events) {
-            if (stream != this) {
+            if (stream != this || !witness.isJudged()) {
                 return;
             }
             for (Event event : events) {
@@ -97,7 +97,7 @@ final class WatchingClient {
 
         @Override
         public void compacted(long watchId, long compactedRevision) {
-            if (stream != this) {
+            if (stream != this || !witness.isJudged()) {
                 return;
             }
             ended = true;

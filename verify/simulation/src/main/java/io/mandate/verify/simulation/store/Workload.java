@@ -19,7 +19,7 @@ final class Workload {
     record Group(GroupWitness witness, HistoryClients clients, WatchingClient watcher, LeaseHolders holders) {
         /** Whether all leases have ended, and the watch has got everything. */
         boolean isAtRest() {
-            return holders.haveEnded() && watcher.nextRevision() == witness.nextRevision();
+            return !witness.isJudged() || (holders.haveEnded() && watcher.nextRevision() == witness.nextRevision());
         }
 
         @Override
@@ -43,7 +43,7 @@ final class Workload {
         for (GroupWitness witness : environment.witnesses) {
             if (witness.keepsHistory()) {
                 HistoryClients clients = new HistoryClients(environment, groups.size());
-                LeaseHolders holders = new LeaseHolders(environment, clients);
+                LeaseHolders holders = new LeaseHolders(environment, clients, witness);
                 witness.observeLeases(holders);
                 groups.add(new Group(witness, clients, new WatchingClient(environment, clients, witness), holders));
             }
@@ -107,7 +107,9 @@ final class Workload {
 
     /** Checks everything that the clients saw against what was applied. */
     void check() {
-        groups.forEach(group -> group.clients().check(group.witness()));
+        groups.stream()
+                .filter(group -> group.witness().isJudged())
+                .forEach(group -> group.clients().check(group.witness()));
         environment.timeline.requireNoViolation();
     }
 }

@@ -75,11 +75,11 @@ class StoreSimulationTest {
         assertThat(all.terms()).as("terms").isGreaterThan(2 * seeds);
         assertThat(all.leases()).as("leases that ended").isGreaterThan(seeds);
         assertThat(all.snapshots()).as("snapshots of leaders").isGreaterThan(seeds / 100);
+        assertThat(all.excused().values().stream().mapToLong(count -> count).sum())
+                .as("excused seeds")
+                .isLessThanOrEqualTo(1 + seeds / 20);
         if (seeds >= SEEDS_WITH_EVERY_FAULT) {
-            assertThat(all.faults().keySet())
-                    .as("faults that took effect")
-                    .containsAll(EnumSet.complementOf(
-                            EnumSet.of(Fault.OLD_IMAGES_WITHOUT_PROOF, Fault.ELECTIONS_THAT_WAITED)));
+            assertThat(all.faults().keySet()).as("faults that took effect").containsAll(EnumSet.allOf(Fault.class));
         }
     }
 

@@ -47,11 +47,12 @@ public final class Simulations {
             throw new IOException(lines.get(0));
         }
         result.add("first", seeds.first()).add("seeds", seeds.count()).add("totals", lines.get(0));
-        Pattern.compile("([0-9,]+) (terms|seeds violated)")
+        Pattern.compile("([0-9,]+) (terms|seeds violated|seeds excused)")
                 .matcher(lines.get(0))
                 .results()
                 .forEach(total -> result.add(
                         total.group(2).replace("seeds ", ""), total.group(1).replace(",", "")));
+        lines.stream().filter(line -> line.contains("excused by")).forEach(line -> result.add("excuse", line.strip()));
         lines.stream().filter(line -> line.contains("./dev seed")).forEach(line -> result.found(line.strip()));
     }
 

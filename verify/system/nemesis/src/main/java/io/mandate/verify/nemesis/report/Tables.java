@@ -96,8 +96,9 @@ final class Tables {
     }
 
     static Table simulations(Map<String, List<Result>> runs) {
-        Table table = new Table("simulation", "seeds", "terms", "seeds with a violation");
-        runs.forEach((kind, all) -> table.row(kind, distinctSeeds(all), sum(all, "terms"), sum(all, "violated")));
+        Table table = new Table("simulation", "seeds", "terms", "excused seeds", "seeds with a violation");
+        runs.forEach((kind, all) ->
+                table.row(kind, distinctSeeds(all), sum(all, "terms"), sum(all, "excused"), sum(all, "violated")));
         return table;
     }
 

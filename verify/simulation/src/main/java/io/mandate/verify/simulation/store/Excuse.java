@@ -1,0 +1,22 @@
+package io.mandate.verify.simulation.store;
+
+/** Why less than everything was demanded of a seed. Such a seed is neither clean nor violated. */
+public enum Excuse {
+    /** Harm was done by a member on an old image, which had met nobody with proof of that. The seed ends there. */
+    NO_PROOF("an old image without proof"),
+    /** Disks went back until none had some committed entry. The rest must be kept, and the store must serve. */
+    NO_COPY("writes that no volume had"),
+    /** No leader could be elected without an absent member, because a healthy one was in doubt. */
+    DOUBT("an election that waited");
+
+    private final String text;
+
+    Excuse(String text) {
+        this.text = text;
+    }
+
+    @Override
+    public String toString() {
+        return text;
+    }
+}
