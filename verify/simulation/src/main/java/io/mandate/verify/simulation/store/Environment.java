@@ -82,6 +82,10 @@ final class Environment {
     private final Set<Long> replaced = new HashSet<>();
     private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
     final List<GroupWitness> witnesses;
+
+    /** The value of {@code --give-up-members} for each node that starts. */
+    final Set<Long> givenUp = new HashSet<>();
+
     private final Set<Direction> cuts = new HashSet<>();
     private Conditions conditions;
     private boolean faulty = true;

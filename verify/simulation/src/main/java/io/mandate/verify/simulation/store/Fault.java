@@ -33,6 +33,8 @@ public enum Fault {
     HUNG_DISKS,
     /** Disks that were lost, or on which a node refused to start, and whose member was replaced. */
     REPLACED_DISKS,
+    /** Lost disks for which a group waited, until the operator gave them up. */
+    GIVEN_UP_MEMBERS,
     PROMOTIONS,
     LARGE_VALUES,
     LARGE_TRANSACTIONS,

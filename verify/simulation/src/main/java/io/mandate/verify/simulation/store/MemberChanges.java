@@ -7,7 +7,9 @@ import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.MemberRequest.Kind;
 import io.mandate.server.raft.Members;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -15,6 +17,8 @@ import java.util.function.Consumer;
 /** An operator who adds, promotes, removes and replaces members, through any node. */
 final class MemberChanges {
     private static final long RETRY_NANOS = 400 * MILLIS;
+
+    private static final long PATIENCE_NANOS = 2_000 * MILLIS;
 
     /** Above the ids of the members that {@link #addOrRemove} adds. */
     private static final long FIRST_NEW_ID = 100;
@@ -76,6 +80,26 @@ final class MemberChanges {
         environment.tell(lost, "gets an empty disk");
         lost.retire();
         join(lost, requestForThePlaceOf(lost), joined);
+        giveUpIfAwaited(lost);
+    }
+
+    /** Restarts the other nodes with {@code --give-up-members}, as soon as a group seems to wait for a lost disk. */
+    private void giveUpIfAwaited(Machine lost) {
+        environment.timeline.in(PATIENCE_NANOS, () -> {
+            List<NodeProcess> running = environment.machines().stream()
+                    .map(Machine::process)
+                    .filter(Objects::nonNull)
+                    .toList();
+            if (running.stream().anyMatch(process -> process.mayWaitFor(lost.id()))) {
+                environment.tell(lost, "is given up");
+                environment.count(Fault.GIVEN_UP_MEMBERS);
+                environment.givenUp.add(lost.id());
+                running.forEach(process -> process.machine().kill());
+                running.forEach(process -> process.machine().start());
+            } else {
+                giveUpIfAwaited(lost);
+            }
+        });
     }
 
     private MemberRequest requestForThePlaceOf(Machine machine) {
@@ -118,6 +142,7 @@ final class MemberChanges {
             machine.retire();
             environment.replaced(machine);
             environment.add(request.id(), decided.get());
+            giveUpIfAwaited(machine);
             replaced.run();
         } else {
             environment.timeline.in(100 * MILLIS, () -> awaitReplacement(machine, request, replaced));

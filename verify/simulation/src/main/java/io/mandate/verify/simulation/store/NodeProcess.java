@@ -99,6 +99,7 @@ final class NodeProcess {
         SegmentLog opened = machine.openLog(loop::force);
         log = opened;
         groups.forEach(group -> group.view().opened(opened));
+        driver.giveUp(environment.givenUp);
         driver.start(opened, machine.isFounder() ? Members.initialConfiguration(options) : Configuration.EMPTY);
         driver.failure().thenAccept(reason -> machine.failed(this, reason));
         network.connect();
@@ -121,6 +122,12 @@ final class NodeProcess {
     /** Whether the node holds that its log of a group may lack something that it has acknowledged. */
     boolean isInDoubt(int group) {
         return log != null && ballot(group).hasDoubt();
+    }
+
+    /** Whether the node is in doubt in a group that still has this member. */
+    boolean mayWaitFor(long member) {
+        return driver.replicas().stream()
+                .anyMatch(replica -> isInDoubt(replica.group()) && replica.appliedConfiguration().isMember(member));
     }
 
     /** The term, the vote and the doubt that the disk has. */

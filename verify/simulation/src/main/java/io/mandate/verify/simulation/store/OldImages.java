@@ -1,5 +1,6 @@
 package io.mandate.verify.simulation.store;
 
+import io.mandate.raft.Configuration;
 import io.mandate.raft.Message;
 import io.mandate.raft.Position;
 import io.mandate.server.raft.ReplicaStatus;
@@ -14,7 +15,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Takes images of disks, and puts them back at any moment. Such a disk is whole, so only other members can tell.
@@ -95,9 +99,8 @@ final class OldImages {
 
     /** Has the witnesses forget what no volume has any more, after several have gone back. All must be whole. */
     void forgetWhatIsGone() {
-        List<List<Volume>> volumes = environment.machines().stream()
-                .filter(machine -> machine.isInitialized() && !machine.isRetired())
-                .map(machine -> Volume.of(environment, machine))
+        List<List<Volume>> volumes = withVolumes()
+.map(machine -> Volume.of(environment, machine))
                 .toList();
         for (int group = 0; group < environment.witnesses.size(); group++) {
             Volume most = new Volume(0, Position.ZERO, 0);
@@ -128,8 +131,32 @@ final class OldImages {
         }
     }
 
-    /** Whether an image has caused this, and nobody could know. */
-    boolean excuses(Violation found) {
-        return amnesia.excuses(found);
+    /** Why an image has caused this although the nodes have done their best; empty if that is not so. */
+    Optional<Excuse> excuse(Violation found) {
+        if (amnesia.excuses(found)) {
+            return Optional.of(Excuse.NO_PROOF);
+        }
+        if (environment.profile != Profile.MISHAPS || !found.invariant().equals("Leader Completeness")) {
+            return Optional.empty();
+        }
+        return IntStream.range(0, environment.witnesses.size())
+                .filter(group -> found.getMessage().contains(": group " + group + ": "))
+                .filter(this::areOnlyLearnersAhead)
+                .mapToObj(group -> Excuse.LEARNERS_COPY)
+                .findFirst();
+    }
+
+    private boolean areOnlyLearnersAhead(int group) {
+        Machine leader = environment.leaderOf(group).orElseThrow();
+        Configuration members = Objects.requireNonNull(leader.process()).group(group).replica().appliedConfiguration();
+        long index = Volume.of(environment, leader).get(group).committedIndex();
+        List<Machine> ahead = withVolumes()
+                .filter(machine -> Volume.of(environment, machine).get(group).committedIndex() > index)
+                .toList();
+        return !ahead.isEmpty() && ahead.stream().noneMatch(machine -> members.isVoter(machine.id()));
+    }
+
+    private Stream<Machine> withVolumes() {
+        return environment.machines().stream().filter(machine -> machine.isInitialized() && !machine.isRetired());
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -135,9 +136,10 @@ public final class StoreSimulation {
             }
         } catch (Violation found) {
             Environment environment = latest().environment;
-            if (latest().images.excuses(found)) {
+            Optional<Excuse> excuse = latest().images.excuse(found);
+            if (excuse.isPresent()) {
                 environment.tell("the seed", "ends: " + found.getMessage());
-                environment.excuse(Excuse.NO_PROOF);
+                environment.excuse(excuse.get());
             } else {
                 violation = "at " + environment.timeline.nowNanos() / MILLIS + " ms: " + found.getMessage();
             }
