@@ -152,19 +152,26 @@ final class Receiver implements Message.Handler {
                     mayBeCounted() ? request.round() : ReadRounds.NONE));
             return;
         }
-        // A repeated probe is the leader's heartbeat, so its answer must not wait for a slow disk.
-        boolean bringsNothing = request.entries().stream().allMatch(entry -> log.has(entry.position()));
+        boolean heartbeat = isHeartbeat(request);
         log.merge(request.entries());
         long lastIndex = request.lastIndex();
         follower.verified(lastIndex);
         log.commit(request.committedInBoth());
         boolean durable = log.isDurable(lastIndex);
-        if (durable || bringsNothing || newRound) {
+        if (durable || heartbeat || newRound) {
             core.send(response(request, Math.min(lastIndex, log.durableIndex())));
         }
         if (!durable && !request.entries().isEmpty()) {
             core.sendWhenDurable(response(request, lastIndex));
         }
+    }
+
+    /**
+     * Whether the answer must not wait for a slow disk. A repeated probe takes the place of a heartbeat, and under load
+     * it has more entries each time.
+     */
+    private boolean isHeartbeat(AppendRequest request) {
+        return request.entries().isEmpty() || log.has(request.entries().get(0).position());
     }
 
     private void requireCommittedKept(long leader, Position ofLeader) {

@@ -340,6 +340,19 @@ class RaftCoreTest {
         assertThat(leader.leader()).isEqualTo(Ballot.NOBODY);
     }
 
+    @Test
+    void aRepeatedProbeIsAnsweredBeforeTheDiskAlsoIfItHasGrown() {
+        RaftCore follower = member(3, 1);
+        Entry first = new Entry(1, 1, TermStart.INSTANCE);
+        follower.receive(new AppendRequest(1, 3, 1, Position.ZERO, List.of(first), 0, 0));
+        assertThat(follower.ready().orElseThrow().messages()).isEmpty();
+
+        List<Entry> more = List.of(first, new Entry(2, 1, new Text("proposed meanwhile")));
+        follower.receive(new AppendRequest(1, 3, 1, Position.ZERO, more, 0, 0));
+        assertThat(follower.ready().orElseThrow().messages())
+                .containsExactly(new AppendResponse(3, 1, 1, 0, 0, 0, false));
+    }
+
     /** Member 1 in term 2, with two entries of that term of which it keeps none in memory. */
     private static RaftCore withEntries(Ballot ballot) {
         return new RaftCore(
