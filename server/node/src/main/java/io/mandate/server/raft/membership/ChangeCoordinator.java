@@ -1,5 +1,6 @@
 package io.mandate.server.raft.membership;
 
+import io.mandate.raft.Configuration;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
@@ -209,18 +210,23 @@ public final class ChangeCoordinator implements MembershipService {
     }
 
     private CompletableFuture<Members> decide(MemberRequest request, Set<Long> running, long deadlineNanos) {
-        return loop.submit(() -> groupZero
-                        .configurations()
-                        .add(
-                                present -> present.with(
-                                        ChangeRules.apply(request, Members.of(present), new LeaderHealth(running))),
-                                deadlineNanos))
+        return loop.submit(() ->
+                        groupZero.configurations().add(present -> changed(present, request, running), deadlineNanos))
                 .thenCompose(decided -> decided)
                 .thenApply(decided -> {
                     LOG.info("members-decided change={} members={}", request.kind(), Members.of(decided));
                     loop.execute(reconciler::tick);
                     return Members.of(decided);
                 });
+    }
+
+    private Configuration changed(Configuration present, MemberRequest request, Set<Long> running) {
+        Members before = Members.of(present);
+        Members next = ChangeRules.apply(request, before, new LeaderHealth(running));
+        if (request.kind() == MemberRequest.Kind.JOIN && !next.removed().equals(before.removed())) {
+            ChangeRules.requireMajorityKept(present.voters(), next);
+        }
+        return present.with(next);
     }
 
     /** What the leader of group 0 knows of the others. */

@@ -5,6 +5,7 @@ import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -138,6 +139,22 @@ final class ChangeRules {
         Members others = present.without(member.id());
         ClusterMember successor = new ClusterMember(request.id(), member.peerUrl(), member.voter(), request.disk());
         return new Members(present.version(), others.list(), others.removed()).with(successor);
+    }
+
+    /**
+     * Nobody connects to a member whose place another disk has, so the other voters must commit its removal alone. The
+     * decision does not prove that they can: a node that has its volume again may have acknowledged it.
+     *
+     * @param voters those of group 0, which may still include members that were replaced before
+     */
+    static void requireMajorityKept(List<Long> voters, Members next) {
+        int majority = voters.size() / 2 + 1;
+        if (voters.stream().filter(next::contains).count() < majority) {
+            throw refused(
+                    Kind.UNHEALTHY,
+                    "fewer than " + majority + " of " + voters.size() + " voters would keep their disks: start this"
+                            + " node with its data directory, or wait until an earlier replacement is complete");
+        }
     }
 
     private static ClusterMember require(long id, Members present) {

@@ -92,6 +92,20 @@ class ChangeRulesTest {
     }
 
     @Test
+    void aMajorityOfTheVotersIsNotReplacedAtOnce() {
+        Members first = join(voters(3), 12, 2, DISK);
+        Members both = join(first, 13, 3, OTHER_DISK);
+
+        ChangeRules.requireMajorityKept(List.of(1L, 2L, 3L), first);
+        ChangeRules.requireMajorityKept(List.of(1L, 3L, 12L), both);
+        for (List<Long> voters : List.of(List.of(1L, 2L, 3L), List.of(1L, 3L))) {
+            assertThatThrownBy(() -> ChangeRules.requireMajorityKept(voters, both))
+                    .isInstanceOf(ReplicationException.class)
+                    .hasMessageContaining("voters would keep their disks");
+        }
+    }
+
+    @Test
     void anAddedMemberWaitsForItsDisk() {
         Members four = add(voters(3), 4);
         assertThat(four.version()).isEqualTo(2);
