@@ -2,10 +2,14 @@ package io.mandate.verify.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.verify.simulation.store.Excuse;
+import io.mandate.verify.simulation.store.Profile;
+import io.mandate.verify.simulation.store.StoreSimulation;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +48,22 @@ class SweepTest {
         assertThat(printed.toString(StandardCharsets.UTF_8))
                 .contains("store: 6 seeds from 1, ", " replaced disks", "raft: 10 seeds from 1, ", " crashes")
                 .doesNotContain("hung disks");
+    }
+
+    @Test
+    @Tag("slow")
+    void excusedSeedsAreCountedApartByTheirExcuse() {
+        long seed = LongStream.range(1, 1_000)
+                .filter(number -> Profile.of(number) == Profile.MISHAPS)
+                .filter(number -> new StoreSimulation(number).run().excused().containsKey(Excuse.NO_COPY))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(sweep("store " + seed + " 1")).isEqualTo(Replay.HELD);
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .contains(
+                        " 0 seeds clean, 1 seeds excused, 0 seeds violated",
+                        "excused by writes that no volume had: 1 seeds, first [" + seed + "]");
     }
 
     @ParameterizedTest

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 class StoreSimulationTest {
     private static final long FIRST_SEED = Long.getLong("simulation.seed", 1);
     private static final long SEEDS = Long.getLong("store.seeds", 70);
-    /** The rarest fault, a scrubbed disk, takes effect in the seeds 65 and 68. */
-    private static final long SEEDS_WITH_EVERY_FAULT = 70;
+    private static final long SEEDS_WITH_COMMON_FAULTS = 70;
+    private static final EnumSet<Fault> RARE = EnumSet.of(Fault.SCRUBBED_DISKS, Fault.GIVEN_UP_MEMBERS);
 
     private static final long SEEDS_MORE = 10_000;
     private static final long SEEDS_PER_LINE = 10_000;
@@ -78,9 +78,19 @@ class StoreSimulationTest {
         assertThat(all.excused().values().stream().mapToLong(count -> count).sum())
                 .as("excused seeds")
                 .isLessThanOrEqualTo(1 + seeds / 20);
-        if (seeds >= SEEDS_WITH_EVERY_FAULT) {
-            assertThat(all.faults().keySet()).as("faults that took effect").containsAll(EnumSet.allOf(Fault.class));
+        if (seeds >= SEEDS_WITH_COMMON_FAULTS) {
+            assertThat(all.faults().keySet())
+                    .as("faults that took effect")
+                    .containsAll(seeds >= SEEDS_MORE ? EnumSet.allOf(Fault.class) : EnumSet.complementOf(RARE));
         }
+    }
+
+    @Test
+    void aNodeThatKeepsRunningHealsItsFlippedBits() {
+        assertThat(seedsOf(Profile.DAMAGE, 1)
+                        .limit(SEEDS_PER_MISTAKE)
+                        .anyMatch(seed -> run(seed).faults().containsKey(Fault.SCRUBBED_DISKS)))
+                .isTrue();
     }
 
     private static void sayProgress(long done, long seeds) {
