@@ -173,7 +173,10 @@ public final class ScheduledBackups implements AutoCloseable {
                 LOG.error(
                         "scheduled-backup-failed directory={} cause={}",
                         schedule.directory(),
-                        Quoted.of(DiskFault.reason(ReplicationException.causeOf(failed))));
+                        Quoted.of(
+                                failed instanceof PinRevokedException
+                                        ? String.valueOf(failed.getMessage())
+                                        : DiskFault.reason(ReplicationException.causeOf(failed))));
             }
             if (failed instanceof PinRevokedException && !spools) {
                 spools = true;

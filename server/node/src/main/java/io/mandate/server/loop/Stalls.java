@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 public final class Stalls {
     private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
 
+    /** The name under which the applying of entries stalls, followed by the group if there are several. */
+    public static final String APPLY = "apply";
+
     private final Map<String, Stall> present = new ConcurrentHashMap<>();
     private final LongAdder count = new LongAdder();
 
@@ -24,10 +27,12 @@ public final class Stalls {
         if (present.put(stall.thread(), stall) == null) {
             count.increment();
             LOG.warn(
-                    "stalled thread={} for-millis={} remedy=\"check the disk of the data directory; if that is sound,"
-                            + " take a thread dump and restart the node\"",
+                    "stalled thread={} for-millis={} remedy=\"{}\"",
                     stall.thread(),
-                    TimeUnit.NANOSECONDS.toMillis(forNanos));
+                    TimeUnit.NANOSECONDS.toMillis(forNanos),
+                    stall.thread().startsWith(APPLY)
+                            ? "see apply-waits for who keeps the memory; if this repeats, use a larger heap"
+                            : "check the disk of the data directory; if that is sound, take a thread dump and restart the node");
         }
     }
 

@@ -196,4 +196,33 @@ class BackupTest {
             observer.shutdownNow();
         }
     }
+
+    /** An interrupt closes the file that the thread uses, and so waits for the call that hangs. */
+    @Test
+    void aNodeThatStopsDoesNotInterruptABackup() throws IOException {
+        CompletableFuture<Void> began = new CompletableFuture<>();
+        CompletableFuture<Void> back = new CompletableFuture<>();
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+        ScheduledBackups.Disk hanging = (file, content) -> {
+            began.complete(null);
+            back.join();
+            interrupted.complete(Thread.currentThread().isInterrupted());
+            throw new IOException("stale file handle");
+        };
+        BackupSchedule schedule =
+                new BackupSchedule(directory.resolve("backups"), Duration.ofSeconds(1), 2, Duration.ZERO);
+        ScheduledExecutorService observer = Executors.newSingleThreadScheduledExecutor();
+        try (RaftHost host = new RaftHost(member("data"));
+                ScheduledBackups backups =
+                        new ScheduledBackups(schedule, host.replicas(), new TextMetrics(), hanging)) {
+            host.start();
+            host.replicas().get(0).propose(put()).join();
+            backups.start(observer);
+            eventually("a backup", began::isDone);
+        } finally {
+            back.complete(null);
+            observer.shutdownNow();
+        }
+        assertThat(interrupted.join()).isFalse();
+    }
 }

@@ -92,4 +92,18 @@ class QuotaTest {
                     .hasMessageContaining(NO_SPACE);
         }
     }
+
+    @Test
+    void aLargeKeyCountsTwice() {
+        int shareBytes = 4 << 20;
+        try (EtcdApiFixture api = EtcdApiFixture.withMemory(MemoryBudget.ofHeap(2L * shareBytes))) {
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 1_000; i++) {
+                            api.kv().put(put(i + "k".repeat(Bytes.PIECE_BYTES), ""));
+                        }
+                    })
+                    .hasMessageContaining(NO_SPACE);
+            assertThat(api.replica.keyspace().sizeBytes()).isBetween(shareBytes * 45L / 100, shareBytes * 55L / 100);
+        }
+    }
 }

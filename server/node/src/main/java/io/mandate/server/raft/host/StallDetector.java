@@ -108,7 +108,7 @@ final class StallDetector {
         this.log = new Part("log-writer", Duty.LOG, timer(writes));
         parts.add(log);
         for (RaftGroup group : groups) {
-            String name = groups.size() == 1 ? "apply" : "apply-" + group.number();
+            String name = groups.size() == 1 ? Stalls.APPLY : Stalls.APPLY + "-" + group.number();
             parts.add(new Part(name, Duty.CLIENTS, timer(group.applying())));
         }
     }
