@@ -173,11 +173,12 @@ final class Salvage {
         return groups.stream().map(GroupSalvage::keyspace).toList();
     }
 
-    /** Gives each group the largest lead that any has had: its lost entries may have given it that. */
+    /** Gives each group that may have lost entries the largest lead of any: those may have given it that. */
     void keepLead(long nowMicros) {
         long lead = groups.stream().mapToLong(GroupSalvage::lead).reduce(marks.lead(), Math::max);
-        for (Keyspace keyspace : keyspaces()) {
-            if (!isWhole() && HighWaterMarks.leadOf(keyspace) < lead) {
+        for (GroupSalvage group : groups) {
+            Keyspace keyspace = group.keyspace();
+            if (group.loss().isPresent() && HighWaterMarks.leadOf(keyspace) < lead) {
                 // An alarm would refuse the leap, and the new cluster forgets it anyway.
                 keyspace.alarms().forEach(alarm -> apply(keyspace, new Command.SetAlarm(alarm, false)));
                 long reached = Math.min(new RevisionClock(lead, 0).at(nowMicros) - 1, RevisionClock.ABOVE_MAX);
