@@ -90,16 +90,6 @@ final class Operator {
         });
     }
 
-    /** A node that has joined anew is healthy before it votes, and the next fault could then leave no majority. */
-    static void awaitAllVoters(Testbed testbed) {
-        repeat(
-                "see every node as a voter",
-                () -> members(testbed).memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
-                                .filter(member -> !member.getIsLearner())
-                                .count()
-                        == testbed.machines.size());
-    }
-
     /** A change of members is refused while a leader is new, and its answer may be lost. */
     private static void repeat(String what, BooleanSupplier step) {
         AtomicReference<String> refusal = new AtomicReference<>("");

@@ -140,7 +140,6 @@ final class ScenarioRun {
         testbed.awaitAllReady();
         testbed.clients().requireProgress("after " + round);
         outages.add(Outage.of(round, fromNanos));
-        Operator.awaitAllVoters(testbed);
     }
 
     /** In two cases of three a leader. */
