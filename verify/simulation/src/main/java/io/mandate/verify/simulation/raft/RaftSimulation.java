@@ -91,6 +91,9 @@ public final class RaftSimulation {
             members.forEach(member -> member.whenElected(this::disturbNewLeader));
         }
         int digit = Math.floorMod(seed, 10);
+        if (digit == 2 || digit == 7) {
+            members.forEach(member -> member.backgroundTakes(1_500 * MILLIS)); // outlasts elections
+        }
         if (digit == 0 || digit == 9) {
             network.carryReminders();
             network.veryLate(random.nextDouble(0.1));
@@ -238,6 +241,7 @@ public final class RaftSimulation {
         }
         for (SimulatedMember member : members) {
             member.conduct(QUICK);
+            member.backgroundTakes(MILLIS);
             member.pause(0);
             if (!member.isRunning()) {
                 member.start();

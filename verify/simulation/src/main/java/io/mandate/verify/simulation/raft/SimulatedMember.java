@@ -60,6 +60,7 @@ final class SimulatedMember {
     /** Counts restarts: what was scheduled in an earlier life is void. */
     private int life;
 
+    private long backgroundNanosMax = 1_000_000;
     private long pausedUntilNanos;
     private boolean turnScheduled;
     private final List<Consumer<RaftCore>> inbox = new ArrayList<>();
@@ -131,6 +132,11 @@ final class SimulatedMember {
     /** Runs an action whenever this member has won an election, before it sends anything as the leader. */
     void whenElected(Consumer<RaftCore> action) {
         elected = action;
+    }
+
+    /** From now on, reads of the log and transfers of snapshots take up to this long. */
+    void backgroundTakes(long nanosMax) {
+        backgroundNanosMax = nanosMax;
     }
 
     /** From now on a crash may leave a witness of the writes that it loses. */
@@ -339,12 +345,7 @@ final class SimulatedMember {
         }
         ready.reads().ifPresent(this::serve);
         servableReads.removeIf(this::isServed);
-        ready.logReads()
-                .forEach(read -> schedule(
-                        random.nextLong(1_000_000),
-                        () -> post(later -> {
-                            later.read(read, readLog(read));
-                        })));
+        ready.logReads().forEach(this::readLog);
         ready.snapshotRequests().forEach(this::sendSnapshot);
     }
 
@@ -364,7 +365,13 @@ final class SimulatedMember {
         return entry;
     }
 
-    private List<Entry> readLog(LogRead read) {
+    /** The entries may reach the core long after they were read. */
+    private void readLog(LogRead read) {
+        List<Entry> entries = entriesOnDisk(read);
+        schedule(random.nextLong(backgroundNanosMax), () -> post(later -> later.read(read, entries)));
+    }
+
+    private List<Entry> entriesOnDisk(LogRead read) {
         List<Entry> entries = new ArrayList<>();
         Entry entry = disk.entry(read.firstIndex());
         while (entry != null && entries.size() < 10) {
@@ -448,7 +455,7 @@ final class SimulatedMember {
     }
 
     private void sendSnapshot(Ready.SnapshotRequest request) {
-        schedule(random.nextLong(50_000_000), () -> {
+        schedule(random.nextLong(Math.max(50_000_000, backgroundNanosMax)), () -> {
             RaftCore running = core;
             if (running == null) {
                 return;
