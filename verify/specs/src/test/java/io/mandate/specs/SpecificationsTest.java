@@ -40,7 +40,7 @@ class SpecificationsTest {
         "Forgetting, Forgetting"
     })
     void theModelKeepsItsPromises(String specification, String model) throws Exception {
-        String output = check(specification, model, "None");
+        String output = check(specification, Files.readString(Path.of(model + ".cfg")));
         assertThat(output).contains("Model checking completed. No error has been found.");
         Matcher states = STATES.matcher(output);
         assertThat(states.find()).as(output).isTrue();
@@ -76,26 +76,28 @@ class SpecificationsTest {
         "Forgetting, JoinProvesLoss, Invariant NoCopyDestroyed",
         "Forgetting, RecoveringIgnoresItsLog, Invariant NoCopyDestroyed",
         "Forgetting, RecoveringNeverStands, Invariant Electable",
-        "Forgetting, DoubtIgnored, Invariant NoCopyDestroyed",
-        "Forgetting, MajorityOfAbstentions, Invariant NoCopyDestroyed",
+        "Forgetting, DoubtIgnored, Invariant OneLeader",
+        "Forgetting, MajorityOfAbstentions, Invariant OneLeader",
         "Forgetting, AbstentionAfterARestartCounts, Invariant NoCopyDestroyed",
         "Forgetting, RecoveringCounts, Invariant NoCopyDestroyed",
         "Forgetting, RecoveryWaitsForAMajority, Invariant NoCopyDestroyed",
-        "Forgetting, NoReminders, Invariant NoCopyDestroyed"
+        "Forgetting, NoReminders, Invariant OneLeader"
     })
     @Tag("mistakes")
     void eachMistakeBreaksAPromise(String specification, String mistake, String promise) throws Exception {
-        String output = check(specification, specification, mistake);
+        String model = Files.readString(Path.of(specification + ".cfg")).replace("\"None\"", '"' + mistake + '"');
+        // TLC stops at the first violation, which could be that of another invariant.
+        String invariant = promise.replace("Invariant", "INVARIANTS");
+        String output =
+                check(specification, invariant.equals(promise) ? model : model.replaceAll("INVARIANTS.*", invariant));
         System.out.println(output);
         assertThat(output).containsPattern("Error: " + promise + " (is|were) violated");
     }
 
     /** Returns what TLC has printed. It runs in its own JVM, because it keeps its state in static fields. */
-    private String check(String specification, String model, String mistake) throws IOException, InterruptedException {
+    private String check(String specification, String model) throws IOException, InterruptedException {
         Path file = Files.copy(Path.of(specification + ".tla"), directory.resolve(specification + ".tla"));
-        Files.writeString(
-                directory.resolve(specification + ".cfg"),
-                Files.readString(Path.of(model + ".cfg")).replace("\"None\"", '"' + mistake + '"'));
+        Files.writeString(directory.resolve(specification + ".cfg"), model);
         Path output = directory.resolve("output");
         Process tlc = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -127,7 +127,8 @@ final class NodeProcess {
     /** Whether the node is in doubt in a group that still has this member. */
     boolean mayWaitFor(long member) {
         return driver.replicas().stream()
-                .anyMatch(replica -> isInDoubt(replica.group()) && replica.appliedConfiguration().isMember(member));
+                .anyMatch(replica -> isInDoubt(replica.group())
+                        && replica.appliedConfiguration().isMember(member));
     }
 
     /** The term, the vote and the doubt that the disk has. */

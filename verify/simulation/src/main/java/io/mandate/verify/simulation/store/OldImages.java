@@ -99,9 +99,8 @@ final class OldImages {
 
     /** Has the witnesses forget what no volume has any more, after several have gone back. All must be whole. */
     void forgetWhatIsGone() {
-        List<List<Volume>> volumes = withVolumes()
-.map(machine -> Volume.of(environment, machine))
-                .toList();
+        List<List<Volume>> volumes =
+                withVolumes().map(machine -> Volume.of(environment, machine)).toList();
         for (int group = 0; group < environment.witnesses.size(); group++) {
             Volume most = new Volume(0, Position.ZERO, 0);
             for (List<Volume> volume : volumes) {
@@ -148,7 +147,8 @@ final class OldImages {
 
     private boolean areOnlyLearnersAhead(int group) {
         Machine leader = environment.leaderOf(group).orElseThrow();
-        Configuration members = Objects.requireNonNull(leader.process()).group(group).replica().appliedConfiguration();
+        Configuration members =
+                Objects.requireNonNull(leader.process()).group(group).replica().appliedConfiguration();
         long index = Volume.of(environment, leader).get(group).committedIndex();
         List<Machine> ahead = withVolumes()
                 .filter(machine -> Volume.of(environment, machine).get(group).committedIndex() > index)
