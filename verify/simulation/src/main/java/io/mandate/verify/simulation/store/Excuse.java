@@ -6,8 +6,10 @@ public enum Excuse {
     NO_PROOF("an old image without proof"),
     /** Disks went back until none had some committed entry. The rest must be kept, and the store must serve. */
     NO_COPY("writes that no volume had"),
-    /** A leader lacks a committed entry that only a learner still has, which has no say. The seed ends there. */
+    /** A leader is elected against an entry or a term that only a learner still has. The seed ends there. */
     LEARNERS_COPY("writes that only a learner had"),
+    /** A join was granted when its node had its volume again, and a group waited until the operator completed it. */
+    LATE_JOIN("a join that was granted too late"),
     /** No leader could be elected without an absent member, because a healthy one was in doubt. */
     DOUBT("an election that waited");
 

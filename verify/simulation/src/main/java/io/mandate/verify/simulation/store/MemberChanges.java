@@ -13,12 +13,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** An operator who adds, promotes, removes and replaces members, through any node. */
 final class MemberChanges {
     private static final long RETRY_NANOS = 400 * MILLIS;
 
-    private static final long PATIENCE_NANOS = 2_000 * MILLIS;
+    private static final long LOOK_NANOS = 100 * MILLIS;
+    static final long PATIENCE_NANOS = 2_000 * MILLIS;
 
     /** Above the ids of the members that {@link #addOrRemove} adds. */
     private static final long FIRST_NEW_ID = 100;
@@ -125,7 +127,7 @@ final class MemberChanges {
         MemberRequest request = strays.computeIfAbsent(machine, this::requestForThePlaceOf);
         askWhileDown(machine, request, environment.timeline.nowNanos() + nanos);
         if (first) {
-            awaitReplacement(machine, request, replaced);
+            awaitReplacement(machine, request, 0, replaced);
         }
     }
 
@@ -136,16 +138,26 @@ final class MemberChanges {
         }
     }
 
-    private void awaitReplacement(Machine machine, MemberRequest request, Runnable replaced) {
+    /** @param stuckNanos how long a store without faults has lacked a leader since the place was given away */
+    private void awaitReplacement(Machine machine, MemberRequest request, long stuckNanos, Runnable replaced) {
         Optional<Members> decided = environment.latestMembers().filter(members -> members.contains(request.id()));
-        if (decided.isPresent() && (machine.isRetired() || machine.isKeptDown())) {
+        if (decided.isPresent() && (machine.isRetired() || machine.isKeptDown() || stuckNanos > PATIENCE_NANOS)) {
             machine.retire();
             environment.replaced(machine);
+            if (stuckNanos > PATIENCE_NANOS) {
+                environment.excuse(Excuse.LATE_JOIN);
+            }
             environment.add(request.id(), decided.get());
             giveUpIfAwaited(machine);
             replaced.run();
         } else {
-            environment.timeline.in(100 * MILLIS, () -> awaitReplacement(machine, request, replaced));
+            boolean stuck = decided.isPresent()
+                    && !environment.isFaulty()
+                    && !environment.machines().stream().anyMatch(Machine::isKeptDown)
+                    && IntStream.range(0, environment.settings.groups())
+                            .anyMatch(group -> environment.leaderOf(group).isEmpty());
+            long nanos = stuckNanos + (stuck ? LOOK_NANOS : 0);
+            environment.timeline.in(LOOK_NANOS, () -> awaitReplacement(machine, request, nanos, replaced));
         }
     }
 

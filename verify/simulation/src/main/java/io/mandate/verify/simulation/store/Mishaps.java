@@ -3,6 +3,7 @@ package io.mandate.verify.simulation.store;
 import static io.mandate.verify.simulation.store.Environment.MILLIS;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -112,6 +113,11 @@ final class Mishaps {
             environment.machines().forEach(other -> other.keepDown(random.nextLong(300 * MILLIS)));
             environment.healNetwork();
         }
-        cluster.changes.startWithoutVolume(machine, random.nextLong(4_000 * MILLIS), images::discardAll);
+        cluster.changes.startWithoutVolume(machine, random.nextLong(4_000 * MILLIS), () -> {
+            images.discardAll();
+            if (environment.excuse().equals(Optional.of(Excuse.LATE_JOIN))) {
+                images.forgetWhatIsGone(); // the operator has emptied a disk that the cluster had not given up
+            }
+        });
     }
 }

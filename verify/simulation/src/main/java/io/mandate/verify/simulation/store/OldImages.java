@@ -1,10 +1,10 @@
 package io.mandate.verify.simulation.store;
 
-import io.mandate.raft.Configuration;
 import io.mandate.raft.Message;
 import io.mandate.raft.Position;
 import io.mandate.server.raft.ReplicaStatus;
 import io.mandate.server.raft.codec.MessageCodec;
+import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.verify.simulation.disk.DiskDamage;
 import io.mandate.verify.simulation.timeline.Violation;
@@ -35,6 +35,9 @@ final class OldImages {
 
     /** The highest indexes that machines with an image have acknowledged. */
     private final Map<Acknowledgement, Long> acknowledged = new LinkedHashMap<>();
+
+    /** What the volumes had when one went back last. */
+    private final Map<Machine, List<Volume>> volumes = new LinkedHashMap<>();
 
     private Consumer<Machine> reminding = machine -> {};
 
@@ -99,11 +102,11 @@ final class OldImages {
 
     /** Has the witnesses forget what no volume has any more, after several have gone back. All must be whole. */
     void forgetWhatIsGone() {
-        List<List<Volume>> volumes =
-                withVolumes().map(machine -> Volume.of(environment, machine)).toList();
+        volumes.clear();
+        withVolumes().forEach(machine -> volumes.put(machine, Volume.of(environment, machine)));
         for (int group = 0; group < environment.witnesses.size(); group++) {
             Volume most = new Volume(0, Position.ZERO, 0);
-            for (List<Volume> volume : volumes) {
+            for (List<Volume> volume : volumes.values()) {
                 most = most.max(volume.get(group));
             }
             if (environment.witnesses.get(group).forgetAfter(most.term(), most.committedIndex())) {
@@ -135,25 +138,35 @@ final class OldImages {
         if (amnesia.excuses(found)) {
             return Optional.of(Excuse.NO_PROOF);
         }
-        if (environment.profile != Profile.MISHAPS || !found.invariant().equals("Leader Completeness")) {
-            return Optional.empty();
-        }
-        return IntStream.range(0, environment.witnesses.size())
+        return IntStream.range(0, volumes.isEmpty() ? 0 : environment.witnesses.size())
                 .filter(group -> found.getMessage().contains(": group " + group + ": "))
-                .filter(this::areOnlyLearnersAhead)
+                .filter(group -> didOnlyLearnersKnow(group, found.invariant()))
                 .mapToObj(group -> Excuse.LEARNERS_COPY)
                 .findFirst();
     }
 
-    private boolean areOnlyLearnersAhead(int group) {
-        Machine leader = environment.leaderOf(group).orElseThrow();
-        Configuration members =
-                Objects.requireNonNull(leader.process()).group(group).replica().appliedConfiguration();
-        long index = Volume.of(environment, leader).get(group).committedIndex();
-        List<Machine> ahead = withVolumes()
-                .filter(machine -> Volume.of(environment, machine).get(group).committedIndex() > index)
+    /** Whether no voter had the entry that the new leader lacks, or the term that it has won a second time. */
+    private boolean didOnlyLearnersKnow(int group, String invariant) {
+        NodeProcess leader = environment.leaderOf(group).map(Machine::process).orElse(null);
+        if (leader == null) {
+            return false;
+        }
+        RaftReplica replica = leader.group(group).replica();
+        long index = Volume.of(environment, leader.machine()).get(group).committedIndex();
+        List<Machine> knowing = withVolumes()
+                .filter(machine -> switch (invariant) {
+                    case "Leader Completeness" ->
+                        Volume.of(environment, machine).get(group).committedIndex() > index;
+                    case "Election Safety" ->
+                        volumes.containsKey(machine)
+                                && volumes.get(machine).get(group).term()
+                                        >= replica.status().term();
+                    default -> false;
+                })
                 .toList();
-        return !ahead.isEmpty() && ahead.stream().noneMatch(machine -> members.isVoter(machine.id()));
+        return !knowing.isEmpty()
+                && knowing.stream()
+                        .noneMatch(machine -> replica.appliedConfiguration().isVoter(machine.id()));
     }
 
     private Stream<Machine> withVolumes() {

@@ -186,7 +186,7 @@ public final class StoreSimulation {
         cluster.workload.slowDown();
         cluster.runFor(1_000);
         environment.machines().forEach(Machine::release);
-        cluster.progress.requireDespite(machine -> false, 4 * transferNanos);
+        cluster.progress.requireDespite(machine -> false, 4 * transferNanos + 2 * MemberChanges.PATIENCE_NANOS);
         environment.slowDownTransfers(0, (from, to) -> {});
         cluster.finish(() -> true);
     }
