@@ -2,6 +2,8 @@ package io.mandate.verify.simulation.store;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.raft.Message;
+import io.mandate.raft.Position;
+import io.mandate.raft.RaftCore;
 import io.mandate.verify.simulation.Mistakes.AlwaysFalse;
 import io.mandate.verify.simulation.Mistakes.AlwaysTrue;
 import io.mandate.verify.simulation.Mistakes.Nothing;
@@ -14,19 +16,48 @@ import org.jspecify.annotations.Nullable;
 
 /** Mistakes of what surrounds the consensus core, each with the invariant that it breaks. */
 enum PlantedStoreMistake {
-    VOTE_FORGOTTEN_BY_A_RESTART(231, "server.log.SegmentLog", "note", Empty.class, "Election Safety"),
-    APPLIED_TWICE_AFTER_A_RESTART(3, "server.raft.group.Applier", "restore", OneLess.class, "State Machine Safety"),
+    VOTE_FORGOTTEN_BY_A_RESTART(706, "server.log.SegmentLog", "note", Empty.class, "Election Safety"),
+    APPLIED_TWICE_AFTER_A_RESTART(11, "server.raft.group.Applier", "restore", OneLess.class, "State Machine Safety"),
     HEARTBEATS_TAKEN_FOR_ANOTHER_GROUPS(
             6, "server.raft.codec.MessageCodec", "write", HeartbeatOfGroupZero.class, "No Failure"),
-    READ_BEFORE_ALL_IS_APPLIED(1, "server.raft.group.ReadBarriers", "applied", Latest.class, "S1"),
+    READ_BEFORE_ALL_IS_APPLIED(6, "server.raft.group.ReadBarriers", "applied", Latest.class, "S1"),
     REPEATED_REQUEST_APPLIED_AGAIN(1, "keyspace.dedup.ClientSessions", "remember", Nothing.class, "S3"),
-    SNAPSHOT_WITHOUT_LEASES(141, "keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
+    SNAPSHOT_WITHOUT_LEASES(11, "keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
     SNAPSHOT_WITHOUT_SESSIONS(11, "keyspace.state.StateBuilder", "addAnswer", Nothing.class, "S4"),
-    SNAPSHOT_WITHOUT_MEMBERS(3, "keyspace.state.StateBuilder", "addMember", Nothing.class, "S4"),
-    EVENTS_DROPPED_WHEN_A_WATCH_IS_SLOW(10, "server.watch.WatchHub", "unsyncAll", Nothing.class, "S5"),
-    RENEWAL_WITHOUT_EFFECT(6, "server.lease.LeaseClock", "renew", RenewedLongAgo.class, "L1"),
-    SUSPENSION_OF_THE_LEADER_COUNTED(10, "server.lease.SuspensionAwareClock", "read", AsPlanned.class, "L3"),
-    LEASE_NOT_GIVEN_ITS_WHOLE_TIME_BY_THE_NEXT_LEADER(16, "server.lease.LeaseClock", "start", LongAgo.class, "L4"),
+    SNAPSHOT_WITHOUT_MEMBERS(11, "keyspace.state.StateBuilder", "addMember", Nothing.class, "S4"),
+    EVENTS_DROPPED_WHEN_A_WATCH_IS_SLOW(6, "server.watch.WatchHub", "unsyncAll", Nothing.class, "S5"),
+    RENEWAL_WITHOUT_EFFECT(1, "server.lease.LeaseClock", "renew", RenewedLongAgo.class, "L1"),
+    SUSPENSION_OF_THE_LEADER_COUNTED(431, "server.lease.SuspensionAwareClock", "read", AsPlanned.class, "L3"),
+    LEASE_NOT_GIVEN_ITS_WHOLE_TIME_BY_THE_NEXT_LEADER(6, "server.lease.LeaseClock", "start", LongAgo.class, "L4"),
+    RENEWAL_THAT_LEAVES_THE_CHECKPOINT(
+            41, "server.lease.LeaseRequests", "mayHaveReplicatedEnd", AlwaysFalse.class, "L1|L4"),
+    LONG_LEASE_WITHOUT_A_CHECKPOINT(136, "server.lease.LeaseClock", "isIdle", AlwaysFalse.class, "L4"),
+
+    ABSENT_VOTER_TAKEN_FOR_LOST(53, "raft.Poll", "isUnopposed", AlwaysTrue.class, "Leader Completeness"),
+    RECOVERING_MEMBER_IGNORES_ITS_LOG(
+            203, "raft.Receiver", "logToDefend", NoneInARecovery.class, "Leader Completeness"),
+    TRANSFERS_THAT_CANCEL_EACH_OTHER(
+            538, "server.raft.snapshot.GroupSnapshots", "isUnderWay", AlwaysFalse.class, "Progress"),
+    REPAIR_WITHIN_ONE_ELECTION_TIMEOUT(1_963, "raft.Leader", "canEndRecoveries", AlwaysFalse.class, "Progress") {
+        /** A snapshot that has outlasted its term is installed too. */
+        @Override
+        List<Mutation> mutations() {
+            return List.of(mutation(), new Mutation("io.mandate.raft.Receiver", "receiveLate", NoSnapshot.class));
+        }
+    },
+    RECOVERING_MEMBER_NEVER_STANDS(203, "raft.RaftCore", "mayCampaign", NotInARecovery.class, "Progress"),
+    ELECTION_THAT_IGNORES_SLOW_DISKS(10, "raft.RaftCore", "waitsForDisk", AlwaysFalse.class, "Progress") {
+        /** Late votes count too, and the timeout is extended afterwards. */
+        @Override
+        List<Mutation> mutations() {
+            return List.of(
+                    mutation(),
+                    new Mutation("io.mandate.raft.Candidate", "openElectionOf", Absent.class),
+                    new Mutation("io.mandate.raft.ElectionTiming", "extensionNanos", Nothing.class));
+        }
+    },
+    PROBE_ANSWERED_AFTER_THE_FSYNC(20, "raft.Receiver", "isHeartbeat", AlwaysFalse.class, "Progress"),
+    GIVEN_UP_DISK_WAITED_FOR(4_563, "server.raft.group.GroupCore", "giveUp", Nothing.class, "Progress"),
 
     SNAPSHOT_HEADER_NOT_CHECKED(
             392,
@@ -44,7 +75,7 @@ enum PlantedStoreMistake {
         }
     },
     DAMAGED_SNAPSHOT_PASSED_ON(
-            215, "server.raft.snapshot.SnapshotReceiver", "requireWhole", Nothing.class, "No Failure|Recovery") {
+            195, "server.raft.snapshot.SnapshotReceiver", "requireWhole", Nothing.class, "No Failure|Recovery") {
         /** The sender checks a snapshot too. */
         @Override
         List<Mutation> mutations() {
@@ -57,13 +88,13 @@ enum PlantedStoreMistake {
             "latestWitness",
             Absent.class,
             "Leader Completeness|State Machine Safety|Election Safety"),
-    OLDER_DISK_NOT_NOTICED(245, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
-    LEADER_WITH_A_HUNG_DISK_STAYS(164, "server.raft.host.StallDetector", "mustGiveWay", AlwaysFalse.class, "Progress"),
+    OLDER_DISK_NOT_NOTICED(485, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
+    LEADER_WITH_A_HUNG_DISK_STAYS(34, "server.raft.host.StallDetector", "mustGiveWay", AlwaysFalse.class, "Progress"),
     EVENT_FOR_EACH_DELETED_KEY(177, "keyspace.state.Changes", "areFewEnough", AlwaysTrue.class, "Events Fit"),
     ANSWER_WITHOUT_A_BOUND(7, "keyspace.api.AnswerRules", "bytesMax", Unlimited.class, "Answer Fits"),
     REPLAY_WITHOUT_TRIMMING(7, "server.raft.group.KeyspaceMachine", "mustTrimFirst", AlwaysFalse.class, "Data Fit"),
     SNAPSHOT_LOADED_BESIDE_THE_OLD_DATA(16_767, "keyspace.Keyspace", "released", Itself.class, "Snapshot Fits"),
-    RESTORE_WITH_A_LEAST_STEP(399, "keyspace.api.RevisionClock", "revisionAfterRestore", LeastStep.class, "E1");
+    RESTORE_WITH_A_LEAST_STEP(9, "keyspace.api.RevisionClock", "revisionAfterRestore", LeastStep.class, "E1");
 
     /** A seed that detected the mistake when they were last searched. A search keeps to this seed's {@link Profile}. */
     final long knownSeed;
@@ -180,6 +211,37 @@ enum PlantedStoreMistake {
         static void returned(
                 @Advice.Return(readOnly = false, typing = Assigner.Typing.DYNAMIC) @Nullable Object found) {
             found = null;
+        }
+    }
+
+    static final class NoneInARecovery {
+        private NoneInARecovery() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.FieldValue("core") RaftCore core, @Advice.Return(readOnly = false) Position last) {
+            if (core.ballot().isRecovering()) {
+                last = Position.ZERO;
+            }
+        }
+    }
+
+    static final class NotInARecovery {
+        private NotInARecovery() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.This RaftCore core, @Advice.Return(readOnly = false) boolean agrees) {
+            agrees = agrees && !core.ballot().isRecovering();
+        }
+    }
+
+    static final class NoSnapshot {
+        private NoSnapshot() {}
+
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean skip(@Advice.Argument(0) Message message) {
+            return message instanceof Message.SnapshotReceived;
         }
     }
 
