@@ -27,6 +27,8 @@ public final class Proposal {
     /** Whether its duration is measured; used on the loop only. */
     boolean timed;
 
+    private boolean ended;
+
     Proposal(Request request, int bytes, long deadlineNanos, PendingProposals pending) {
         this(request, bytes, deadlineNanos, pending, AWAITED);
     }
@@ -72,20 +74,31 @@ public final class Proposal {
 
     /** Completes the proposal; no effect if it has completed or failed. */
     public void complete(Outcome result) {
-        if (outcome.complete(result)) {
-            pending.completed(weight, false);
+        if (end()) {
+            pending.completed(weight, false); // first, or the caller's next request could find no room
+            outcome.complete(result);
         }
     }
 
     /** Fails a proposal that was not admitted, and so is not counted. */
     void refuse(ReplicationException reason) {
-        outcome.completeExceptionally(reason);
+        if (end()) {
+            outcome.completeExceptionally(reason);
+        }
     }
 
     /** Fails the proposal; no effect if it has completed or failed. */
     public void fail(ReplicationException failure) {
-        if (outcome.completeExceptionally(failure)) {
+        if (end()) {
             pending.completed(weight, true);
+            outcome.completeExceptionally(failure);
         }
+    }
+
+    /** Returns true only the first time. */
+    private synchronized boolean end() {
+        boolean first = !ended;
+        ended = true;
+        return first;
     }
 }

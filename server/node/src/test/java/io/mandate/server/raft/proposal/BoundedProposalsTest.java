@@ -44,6 +44,13 @@ class BoundedProposalsTest {
     }
 
     @Test
+    void aRequestHasGivenBackItsRoomWhenItsCallerIsAnswered() {
+        CompletableFuture<Integer> pendingThen = propose(Request.of(DELETE_ALL)).thenApply(answer -> queue.pending());
+        next(PeerVersions.V3).proposals().get(0).complete(new Outcome.Done(2));
+        assertThat(pendingThen).isCompletedWithValue(0);
+    }
+
+    @Test
     void theBoundsOfTheLeaderAndOfEachRequestAreInTheEntry() {
         List<Request> requests = Stream.of(new AnswerBound(5, false), new AnswerBound(6, true), AnswerBound.NONE)
                 .map(Request.of(DELETE_ALL)::with)
