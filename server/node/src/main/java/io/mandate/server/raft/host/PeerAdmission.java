@@ -3,6 +3,7 @@ package io.mandate.server.raft.host;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.identity.JoinHandshake;
 import io.mandate.server.raft.membership.PeerDirectory;
 import io.mandate.server.raft.transport.PeerHello;
 import io.mandate.server.raft.transport.PeerRules;
@@ -61,9 +62,10 @@ final class PeerAdmission implements PeerRules {
         PeerDirectory members = directory();
         if (members.isRemoved(id)) {
             // A replaced member that comes with yet another disk has been wiped, and must hear that.
+            String replaced = members.hasDiskAt(other.peerUrl()) ? JoinHandshake.REPLACED : "";
             return identity.disks()
                     .rejectionOf(other, false)
-                    .or(() -> Optional.of("member " + member + " was removed from the cluster"));
+                    .or(() -> Optional.of("member " + member + " was removed from the cluster" + replaced));
         }
         if (givenUp.contains(id)) {
             return Optional.of("member " + member + " was given up with --give-up-members: start that node with an"

@@ -27,6 +27,7 @@ import io.mandate.server.raft.identity.UntrustedDisk;
 import io.mandate.server.raft.loop.LoopWatchdog;
 import io.mandate.server.raft.loop.NettyLoop;
 import io.mandate.server.raft.loop.RelievedEventLoop;
+import io.mandate.server.raft.membership.PeerDirectory;
 import io.mandate.server.raft.transport.PeerListener;
 import io.mandate.server.raft.transport.PeerTransport;
 import io.mandate.server.raft.transport.PeerVersions;
@@ -346,16 +347,15 @@ public final class RaftHost implements AutoCloseable {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed.getMessage(), failed);
         }
-        JoinHandshake handshake = new JoinHandshake(
-                transport,
-                identity.isFresh() && identity.isBootstrapped()
-                        ? options.others().keySet()
-                        : List.of());
+        boolean isFounder = identity.isFresh() && identity.isBootstrapped();
+        JoinHandshake handshake = new JoinHandshake(transport, options.others().keySet());
         SurvivorWatch survivors = new SurvivorWatch(identity, driver, background);
         transport.addListener(founders);
         transport.addListener(survivors);
         transport.connect();
-        handshake.requireAccepted(options);
+        if (isFounder) {
+            handshake.requireAccepted(options);
+        }
         identity.beginInitializing();
         SegmentLog opened = openLog();
         log = opened;
@@ -366,6 +366,7 @@ public final class RaftHost implements AutoCloseable {
         marks = stored;
         replicas().forEach(replica -> stored.follow(replica, background));
         driver.start(opened, initial, founderWait);
+        handshake.requireNotReplaced(options);
         watchdog.start();
         founders.start(replicas(), transport);
         survivors.start();
@@ -490,6 +491,10 @@ public final class RaftHost implements AutoCloseable {
     @Override
     public void close() {
         stop();
+    }
+
+    PeerDirectory peers() {
+        return driver.peers();
     }
 
     RaftGroup group(int number) {

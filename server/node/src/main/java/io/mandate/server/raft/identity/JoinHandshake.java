@@ -1,5 +1,6 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.transport.PeerListener;
@@ -11,13 +12,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the other members whether a node with an empty disk may join: a member that knows this one with another disk
- * rejects it, and then the node must not start, because it could vote twice in one term. Members that do not run are
- * skipped.
+ * What the other members say of a node's disk when it starts. A member that knows this one with another disk rejects an
+ * empty one, which could vote twice in one term. And they tell a disk that another one has taken its place. Members
+ * that do not run are skipped.
  */
 public final class JoinHandshake {
     /** The timeout for members that neither respond nor refuse the connection. */
     private static final long RESPONSE_MILLIS_MAX = 2_000;
+
+    /** How the rejection of a replaced disk ends. The node recognizes it by that, so it is part of the protocol. */
+    public static final String REPLACED = ", and another disk has taken its place";
+
+    private final CompletableFuture<Void> acceptedByOne = new CompletableFuture<>();
 
     /** By member; empty for one that has accepted this node or is unreachable. */
     private final Map<Long, CompletableFuture<String>> responses = new TreeMap<>();
@@ -45,12 +51,33 @@ public final class JoinHandshake {
         });
     }
 
-    private static CompletableFuture<String> responseOf(long peer, PeerTransport transport) {
+    /**
+     * Waits until one member has accepted this node, or none can. A node that has run once without its volume has lost
+     * its id to that empty directory, so its volume needs a new one too.
+     *
+     * @throws DamagedFileException if another disk has this node's place, so that the node is repaired
+     */
+    public void requireNotReplaced(ReplicaOptions node) {
+        CompletableFuture<Void> all = CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new));
+        acceptedByOne
+                .acceptEither(all, done -> {})
+                .completeOnTimeout(null, RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .join();
+        for (CompletableFuture<String> response : responses.values()) {
+            String rejection = response.getNow("");
+            if (rejection.endsWith(REPLACED)) {
+                throw new DamagedFileException(node.dataDirectory() + " is out of date: " + rejection);
+            }
+        }
+    }
+
+    private CompletableFuture<String> responseOf(long peer, PeerTransport transport) {
         CompletableFuture<String> response = new CompletableFuture<>();
         transport.addListener(new PeerListener() {
             @Override
             public void connected(long connected) {
                 if (connected == peer) {
+                    acceptedByOne.complete(null);
                     response.complete("");
                 }
             }

@@ -89,6 +89,14 @@ public final class PeerDirectory {
                 && members().removed().contains(id);
     }
 
+    /** Whether the member with this peer URL has joined with a disk. */
+    public boolean hasDiskAt(String peerUrl) {
+        return members()
+                .at(peerUrl)
+                .filter(member -> !member.disk().equals(ClusterMember.NO_DISK))
+                .isPresent();
+    }
+
     /**
      * Without a leader, or while a group is behind, an unknown node may be a member that is needed to elect one, or
      * that leads. Raft does not need this check at all (thesis §4.1); it keeps nodes away that do not belong here.
@@ -140,7 +148,11 @@ public final class PeerDirectory {
         Map<Long, String> urls = new HashMap<>(connectable);
         reported.keySet().removeIf(member -> !urls.containsKey(member) && !mayBeNew());
         reported.forEach(urls::putIfAbsent);
-        urls.remove(self);
+        if (urls.remove(self) == null) {
+            // These members are from before this node has joined, so its own URL is that of its predecessor.
+            String ownUrl = options.peerUrl(options.ownAddress());
+            urls.values().removeIf(url -> Members.isSameUrl(url, ownUrl));
+        }
         urls.entrySet().removeIf(member -> hasSuccessor(member.getKey(), member.getValue()));
         network.changeMembers(urls.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, member -> addresses(member.getKey(), member.getValue()))));

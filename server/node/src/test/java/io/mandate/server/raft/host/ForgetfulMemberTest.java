@@ -176,7 +176,7 @@ class ForgetfulMemberTest {
         long lagging = third(whole, damaged);
         cluster.stop(lagging);
         cluster.put(0, "earlier", "on two disks");
-        cluster.put(group, "k", "acknowledged");
+        cluster.put(group, "k", "acknowledged" + BEYOND_THE_SECTOR);
         Path crashed = imageOf(cluster, damaged);
         cluster.stop(damaged);
         cluster.stop(whole);
@@ -202,8 +202,31 @@ class ForgetfulMemberTest {
 
             cluster.start(roles.whole(), false);
             for (RaftReplica replica : cluster.all(groups - 1)) {
-                assertThat(TestCluster.readWhileLeadersMove(replica, "k")).isEqualTo("acknowledged");
+                assertThat(TestCluster.readWhileLeadersMove(replica, "k")).startsWith("acknowledged");
             }
+        }
+    }
+
+    @Test
+    void aVolumeWhoseNodeHasJoinedWithoutItMeanwhileJoinsAgainAndKeepsItsOldFiles() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, 3, NO_SNAPSHOTS).startAll()) {
+            cluster.put(0, "k", "acknowledged");
+            cluster.stop(3);
+            Path volume = Files.move(dataOf(3), directory.resolve("volume"));
+            cluster.start(3, true);
+            cluster.awaitVoter(3, 0);
+            for (long other : List.of(1L, 2L)) {
+                eventually(
+                        "the old id to be gone",
+                        () -> cluster.host(other).peers().isRemoved(3));
+            }
+            cluster.stop(3);
+            replace(cluster, 3, volume);
+
+            cluster.startRepaired(3);
+            cluster.awaitVoter(3, 0);
+            assertThat(TestCluster.readWhileLeadersMove(cluster.get(3), "k")).isEqualTo("acknowledged");
+            assertThat(dataOf(3).resolve("damaged.1").resolve("log")).isNotEmptyDirectory();
         }
     }
 
