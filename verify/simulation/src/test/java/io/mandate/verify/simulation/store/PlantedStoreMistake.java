@@ -57,10 +57,10 @@ enum PlantedStoreMistake {
         }
     },
     PROBE_ANSWERED_AFTER_THE_FSYNC(20, "raft.Receiver", "isHeartbeat", AlwaysFalse.class, "Progress"),
-    GIVEN_UP_DISK_WAITED_FOR(4_563, "server.raft.group.GroupCore", "giveUp", Nothing.class, "Progress"),
+    GIVEN_UP_DISK_WAITED_FOR(4_885, "server.raft.group.GroupCore", "giveUp", Nothing.class, "Progress"),
 
     SNAPSHOT_HEADER_NOT_CHECKED(
-            392,
+            1_365,
             "server.raft.snapshot.SnapshotReader",
             "requireChecksum",
             Nothing.class,
@@ -83,7 +83,7 @@ enum PlantedStoreMistake {
         }
     },
     LOST_TAIL_TAKEN_FOR_A_TORN_WRITE(
-            105,
+            2_065,
             "server.log.Recovery",
             "latestWitness",
             Absent.class,
@@ -93,7 +93,7 @@ enum PlantedStoreMistake {
     EVENT_FOR_EACH_DELETED_KEY(177, "keyspace.state.Changes", "areFewEnough", AlwaysTrue.class, "Events Fit"),
     ANSWER_WITHOUT_A_BOUND(7, "keyspace.api.AnswerRules", "bytesMax", Unlimited.class, "Answer Fits"),
     REPLAY_WITHOUT_TRIMMING(7, "server.raft.group.KeyspaceMachine", "mustTrimFirst", AlwaysFalse.class, "Data Fit"),
-    SNAPSHOT_LOADED_BESIDE_THE_OLD_DATA(16_767, "keyspace.Keyspace", "released", Itself.class, "Snapshot Fits"),
+    SNAPSHOT_LOADED_BESIDE_THE_OLD_DATA(2_987, "keyspace.Keyspace", "released", Itself.class, "Snapshot Fits"),
     RESTORE_WITH_A_LEAST_STEP(9, "keyspace.api.RevisionClock", "revisionAfterRestore", LeastStep.class, "E1");
 
     /** A seed that detected the mistake when they were last searched. A search keeps to this seed's {@link Profile}. */
