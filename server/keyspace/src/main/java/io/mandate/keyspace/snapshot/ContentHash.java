@@ -62,8 +62,9 @@ public final class ContentHash implements RecordSink {
         do {
             ByteBuffer bytes = record.front.written();
             int whole = bytes.remaining() - bytes.remaining() % Long.BYTES;
+            int first = bytes.arrayOffset() + bytes.position();
             for (int offset = 0; offset < whole; offset += Long.BYTES) {
-                hash = mix(hash ^ (long) LONGS.get(bytes.array(), bytes.position() + offset));
+                hash = mix(hash ^ (long) LONGS.get(bytes.array(), first + offset));
             }
             record.front.drop(whole);
         } while (record.advance());

@@ -32,7 +32,8 @@ public final class Stalls {
                     TimeUnit.NANOSECONDS.toMillis(forNanos),
                     stall.thread().startsWith(APPLY)
                             ? "see apply-waits for who keeps the memory; if this repeats, use a larger heap"
-                            : "check the disk of the data directory; if that is sound, take a thread dump and restart the node");
+                            : "check the disk of the data directory; if that is sound, take a thread dump and"
+                                    + " restart the node");
         }
     }
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +48,7 @@ final class PinRevoker {
     }
 
     private final int group;
-    private final Map<Pin, Times> times = new IdentityHashMap<>();
+    private final IdentityHashMap<Pin, Times> times = new IdentityHashMap<>();
 
     /** The pins of keyspaces that were given up. */
     private final List<Pin> ofReleased = new ArrayList<>();

@@ -67,7 +67,11 @@ class SalvageTest {
 
     private final LoggedLines logged = LoggedLines.of(Salvage.class);
     private final List<Map<Long, Integer>> hashes = List.of(new TreeMap<>(), new TreeMap<>());
+
+    @SuppressWarnings("NullAway.Init") // Each test calls write() first.
     private ReplicaOptions member;
+
+    @SuppressWarnings("NullAway.Init") // The same.
     private Path data;
 
     private void write(Consumer<TestCluster> afterwards) {

@@ -8,6 +8,7 @@ import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicaOptions;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,7 @@ class ClusterJoinTest {
     @Test
     void aNodeThatWaitsNamesEachMemberAndLeavesItsDirectoryEmpty() throws IOException {
         List<InetSocketAddress> at = FreePorts.find(3).stream()
-                .map(port -> new InetSocketAddress("127.0.0.1", port))
+                .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .toList();
         Map<Long, InetSocketAddress> members = Map.of(1L, at.get(0), 2L, at.get(1), 3L, at.get(2));
         ReplicaOptions node =
