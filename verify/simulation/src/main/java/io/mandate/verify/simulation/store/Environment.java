@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,7 +90,7 @@ final class Environment {
     private final Set<Direction> cuts = new HashSet<>();
     private Conditions conditions;
     private boolean faulty = true;
-    private @Nullable Excuse excuse;
+    private final Set<Excuse> excuses = new LinkedHashSet<>();
     private long partNanos;
     private BiConsumer<Machine, Machine> parts = (from, to) -> {};
     private FrameObserver frames = (from, to, frame) -> {};
@@ -158,11 +159,15 @@ final class Environment {
     /** Less than everything is demanded of this seed. The first reason counts. */
     void excuse(Excuse reason) {
         tell("the seed", "is excused by " + reason);
-        excuse = excuse == null ? reason : excuse;
+        excuses.add(reason);
     }
 
     Optional<Excuse> excuse() {
-        return Optional.ofNullable(excuse);
+        return excuses.stream().findFirst();
+    }
+
+    boolean isExcusedBy(Excuse reason) {
+        return excuses.contains(reason);
     }
 
     long electionTimeoutNanos() {

@@ -3,7 +3,6 @@ package io.mandate.verify.simulation.store;
 import static io.mandate.verify.simulation.store.Environment.MILLIS;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
@@ -115,7 +114,7 @@ final class Mishaps {
         }
         cluster.changes.startWithoutVolume(machine, random.nextLong(4_000 * MILLIS), () -> {
             images.discardAll();
-            if (environment.excuse().equals(Optional.of(Excuse.LATE_JOIN))) {
+            if (environment.isExcusedBy(Excuse.LATE_JOIN)) {
                 images.forgetWhatIsGone(); // the operator has emptied a disk that the cluster had not given up
             }
         });
