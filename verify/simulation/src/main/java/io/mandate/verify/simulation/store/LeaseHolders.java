@@ -79,7 +79,7 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
         environment.timeline.runUntil(environment.timeline.nowNanos() + 3_000 * MILLIS);
         environment.moveLeader(group, environment.anyMachine());
         progress.awaitHealed("a long lease ends", () -> held.safeUntilNanos == 0 || held.endedNanos < Long.MAX_VALUE);
-        long changes = witness.terms() - held.termsBefore;
+        long changes = (long) witness.terms() - held.termsBefore;
         long ledNanos = witness.ledNanos(held.confirmedNanos);
         if (held.safeUntilNanos > 0
                 && ledNanos > held.ttlNanos / COUNTED + LATE_NANOS_MAX + changes * ADDED_BY_A_LEADER_NANOS_MAX) {

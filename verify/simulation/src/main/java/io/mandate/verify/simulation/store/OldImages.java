@@ -139,7 +139,7 @@ final class OldImages {
             return Optional.of(Excuse.NO_PROOF);
         }
         return IntStream.range(0, volumes.isEmpty() ? 0 : environment.witnesses.size())
-                .filter(group -> found.getMessage().contains(": group " + group + ": "))
+                .filter(group -> String.valueOf(found.getMessage()).contains(": group " + group + ": "))
                 .filter(group -> didOnlyLearnersKnow(group, found.invariant()))
                 .mapToObj(group -> Excuse.LEARNERS_COPY)
                 .findFirst();
