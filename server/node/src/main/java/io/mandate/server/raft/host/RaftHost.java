@@ -384,7 +384,11 @@ public final class RaftHost implements AutoCloseable {
 
             @Override
             public void removed(String reason) {
-                removal().complete(reason);
+                if (reason.endsWith(JoinHandshake.REPLACED)) {
+                    driver.fail(reason + ". Start this node again: it then joins under a new id");
+                } else {
+                    removal().complete(reason);
+                }
             }
         });
         driver.execute(() -> {

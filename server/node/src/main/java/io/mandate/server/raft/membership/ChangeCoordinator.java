@@ -99,7 +99,8 @@ public final class ChangeCoordinator implements MembershipService {
             }
             Kind kind = ReplicationException.kindOf(failure);
             boolean repeatable = kind == Kind.NOT_LEADER || kind == Kind.NO_LEADER || kind == Kind.LEADER_CHANGED;
-            if (repeatable && loop.nanoTime() - deadlineNanos < 0) {
+            // A node that joins asks again by itself, unless it was stopped to be given its volume.
+            if (repeatable && request.kind() != MemberRequest.Kind.JOIN && loop.nanoTime() - deadlineNanos < 0) {
                 MemberRequest next = kind == Kind.LEADER_CHANGED ? request.again() : request;
                 retries.later(() -> attempt(next, deadlineNanos, done));
             } else {
@@ -170,12 +171,14 @@ public final class ChangeCoordinator implements MembershipService {
 
     /** Decides a change on the leader of group 0. */
     private CompletableFuture<Members> decide(MemberRequest request, long deadlineNanos) {
-        return probe.runningMembers(ANSWER_MILLIS_MAX).thenCompose(running -> {
-            CompletableFuture<Void> allowed = displacedBy(request)
-                    .map(member -> requireDispensable(member, running))
-                    .orElseGet(() -> CompletableFuture.completedFuture(null));
-            return allowed.thenCompose(now -> decide(request, running, deadlineNanos));
-        });
+        return displacedBy(request)
+                .map(this::requireDispensable)
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenCompose(now -> probe.runningMembers(ANSWER_MILLIS_MAX))
+                .thenCompose(running -> {
+                    displacedBy(request).ifPresent(member -> requireStopped(member, running));
+                    return decide(request, running, deadlineNanos);
+                });
     }
 
     /** The member whose place a node asks for with another disk. */
@@ -186,17 +189,20 @@ public final class ChangeCoordinator implements MembershipService {
                         && !member.disk().equals(request.disk()));
     }
 
-    /**
-     * Two nodes with the same URL are a mistake, which must not cost the running one its place. So is a node without
-     * its volume, which may have the only copy of an entry, unless every group has a majority without it. In group 0
-     * the decision itself proves that.
-     */
-    private CompletableFuture<Void> requireDispensable(ClusterMember member, Set<Long> running) {
+    /** Two nodes with the same URL are a mistake, which must not cost the running one its place. */
+    private static void requireStopped(ClusterMember member, Set<Long> running) {
         if (running.contains(member.id())) {
             throw new ReplicationException(
                     Kind.PEER_URL_EXISTS,
                     "member " + member + " is running: stop it first, or give this node a peer URL of its own");
         }
+    }
+
+    /**
+     * A volume that is only not mounted may have the only copy of an entry, unless every group has a majority without
+     * it. In group 0 the decision itself proves that.
+     */
+    private CompletableFuture<Void> requireDispensable(ClusterMember member) {
         return CompletableFuture.allOf(groups.stream()
                 .skip(1)
                 .filter(group -> !member.disk().equals(ClusterMember.NO_DISK))

@@ -59,6 +59,9 @@ public final class PeerDirectory {
     /** Whether the groups are restored from the disk: their members are not known before. */
     private boolean started;
 
+    /** The replaced members that have connected again, by their peer URLs, until their successors do. */
+    private final Map<String, Long> returned = new HashMap<>();
+
     private String checkedUrl = "";
 
     public PeerDirectory(ReplicaOptions options, PeerNetwork network, LoopTasks loop, List<RaftGroup> groups) {
@@ -118,10 +121,14 @@ public final class PeerDirectory {
 
     /** A node that may connect says where it is: after a move, this node may not know that yet. */
     public void isAt(long id, String peerUrl) {
-        if (ClusterMember.isPeerUrl(peerUrl)
-                && !peerUrl.equals(connectable.get(id))
-                && !peerUrl.equals(reported.put(id, peerUrl))) {
-            loop.execute(this::connect);
+        if (ClusterMember.isPeerUrl(peerUrl)) {
+            if (!peerUrl.equals(connectable.get(id))) {
+                reported.put(id, peerUrl);
+            }
+            loop.execute(() -> {
+                returned.put(peerUrl, id);
+                connect();
+            });
         }
     }
 
@@ -153,15 +160,27 @@ public final class PeerDirectory {
             String ownUrl = options.peerUrl(options.ownAddress());
             urls.values().removeIf(url -> Members.isSameUrl(url, ownUrl));
         }
-        urls.entrySet().removeIf(member -> hasSuccessor(member.getKey(), member.getValue()));
+        keepOneAtEachUrl(urls);
         network.changeMembers(urls.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, member -> addresses(member.getKey(), member.getValue()))));
     }
 
-    /** The node at that URL has a new id now, and would take a second connection from this one for a clone's. */
-    private boolean hasSuccessor(long id, String peerUrl) {
+    /**
+     * A replaced member has the URL of its successor until it has left the groups, and the node there would take a
+     * second connection from this one for a clone's. That node is the successor, unless the old one has shown that it
+     * has its volume again. The groups may still need its vote then.
+     */
+    private void keepOneAtEachUrl(Map<Long, String> urls) {
         Members decided = members();
-        return decided.removed().contains(id) && decided.peerUrls().containsValue(peerUrl);
+        returned.values()
+                .removeIf(id -> !urls.containsKey(id) || !decided.removed().contains(id));
+        for (long replaced : List.copyOf(urls.keySet())) {
+            String url = urls.get(replaced);
+            if (url != null && decided.removed().contains(replaced)) {
+                boolean isBack = network.isConnected(replaced) || returned.containsValue(replaced);
+                decided.at(url).ifPresent(successor -> urls.remove(isBack ? successor.id() : replaced));
+            }
+        }
     }
 
     private void know(Members latest) {

@@ -30,6 +30,9 @@ final class MemberChanges {
     /** The requests of nodes that have started without their volume. */
     private final Map<Machine, MemberRequest> strays = new HashMap<>();
 
+    /** The decisions that have given a stray node a place, by its new id. */
+    private final Map<Long, Members> granted = new HashMap<>();
+
     private long nextId = FIRST_NEW_ID;
     private long learner;
     private boolean promoted;
@@ -140,7 +143,12 @@ final class MemberChanges {
 
     /** @param stuckNanos how long a store without faults has lacked a leader since the place was given away */
     private void awaitReplacement(Machine machine, MemberRequest request, long stuckNanos, Runnable replaced) {
-        Optional<Members> decided = environment.latestMembers().filter(members -> members.contains(request.id()));
+        // The operator has seen the decision, even if the nodes that run have not applied it again since their start.
+        environment
+                .latestMembers()
+                .filter(members -> members.contains(request.id()))
+                .ifPresent(members -> granted.put(request.id(), members));
+        Optional<Members> decided = Optional.ofNullable(granted.get(request.id()));
         if (decided.isPresent() && (machine.isRetired() || machine.isKeptDown() || stuckNanos > PATIENCE_NANOS)) {
             machine.retire();
             environment.replaced(machine);
