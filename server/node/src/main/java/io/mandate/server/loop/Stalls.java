@@ -1,5 +1,6 @@
 package io.mandate.server.loop;
 
+import io.mandate.server.meter.Quoted;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -27,13 +28,14 @@ public final class Stalls {
         if (present.put(stall.thread(), stall) == null) {
             count.increment();
             LOG.warn(
-                    "stalled thread={} for-millis={} remedy=\"{}\"",
+                    "stalled thread={} for-millis={} remedy={}",
                     stall.thread(),
                     TimeUnit.NANOSECONDS.toMillis(forNanos),
-                    stall.thread().startsWith(APPLY)
-                            ? "see apply-waits for who keeps the memory; if this repeats, use a larger heap"
-                            : "check the disk of the data directory; if that is sound, take a thread dump and"
-                                    + " restart the node");
+                    Quoted.of(
+                            stall.thread().startsWith(APPLY)
+                                    ? "see apply-waits for who keeps the memory; if this repeats, use a larger heap"
+                                    : "check the disk of the data directory; if that is sound, take a thread dump and"
+                                            + " restart the node"));
         }
     }
 

@@ -2,6 +2,7 @@ package io.mandate.server.raft.group;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Pin;
+import io.mandate.server.meter.Quoted;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -138,7 +139,7 @@ final class PinRevoker {
     }
 
     private void revoke(Pin pin, String reason) {
-        LOG.warn("pin-revoked group={} holder={} cause=\"{}\"", group, holderOf(pin), reason);
+        LOG.warn("pin-revoked group={} holder={} cause={}", group, holderOf(pin), Quoted.of(reason));
         snapshotRevoked |= pin.holder() == Pin.Holder.SNAPSHOT;
         pin.revoke(reason);
     }

@@ -208,7 +208,7 @@ class GroupsTest {
             DurableProperties.write(file, older);
             assertThatThrownBy(() -> cluster.start(1, false))
                     .isInstanceOf(IdentityException.class)
-                    .hasMessageContaining("has format 2, this version writes 6");
+                    .hasMessageContaining("has format 2, this version writes 7");
         }
     }
 
