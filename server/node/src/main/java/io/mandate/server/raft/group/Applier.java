@@ -86,6 +86,10 @@ final class Applier {
         return appliedIndex;
     }
 
+    long appliedTerm() {
+        return appliedTerm;
+    }
+
     long committedIndex() {
         return committedIndex;
     }

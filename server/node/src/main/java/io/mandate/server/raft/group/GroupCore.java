@@ -95,7 +95,7 @@ public final class GroupCore {
     }
 
     /** See {@link RaftCore#giveUp}. Is called before the group starts. */
-    public void giveUp(Set<Long> members) {
+    void giveUp(Set<Long> members) {
         givenUp = Set.copyOf(members);
     }
 

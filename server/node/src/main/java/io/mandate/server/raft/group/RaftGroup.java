@@ -28,7 +28,9 @@ import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.proposal.ProposalQueue;
 import io.mandate.server.raft.proposal.UnreadableBatchException;
 import io.mandate.server.raft.snapshot.GroupSnapshots;
+import java.time.InstantSource;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -66,6 +68,9 @@ public final class RaftGroup {
     private final Applier applier;
     private final RaftReplica replica;
 
+    /** Is replaced only before the group starts. */
+    private RevisionLeap leap;
+
     /** Creates the parts of a group; {@link #start} restores them. */
     public RaftGroup(GroupContext context) {
         int number = context.group();
@@ -80,6 +85,7 @@ public final class RaftGroup {
         this.announcer = new LeaderAnnouncer(context, leader, machine);
         this.transfer = new LeaderTransfer(context, core, leader);
         this.queue = new ProposalQueue(settings, context.memory(), loop::nanoTime);
+        this.leap = new RevisionLeap(Set.of(), InstantSource.system(), queue);
         this.proposer = new Proposer(context, queue, machine, leader, leaderCalls);
         this.reads = new ReadBarriers(settings.requestTimeoutMillis(), loop::nanoTime);
         this.configurations = new ConfigurationQueue(loop::wake);
@@ -123,6 +129,12 @@ public final class RaftGroup {
     /** The applying of committed entries, which may stall. */
     public Watched applying() {
         return applier::task;
+    }
+
+    /** See {@link RaftCore#giveUp} and {@link RevisionLeap}. Is called before the group starts. */
+    public void giveUp(Set<Long> members, InstantSource clock) {
+        core.giveUp(members);
+        leap = new RevisionLeap(members, clock, queue);
     }
 
     /** Registers what other nodes ask this group. */
@@ -214,9 +226,11 @@ public final class RaftGroup {
         applier.healFiles(raft);
         leaderCalls.expire(nowNanos);
         raft.wantCommits(machine.isAwaited() || queue.hasAppended());
-        proposer.propose(raft);
         reads.begin(raft, leader.isSelf());
-        configurations.advance(raft, leader.isSelf(), nowNanos);
+        if (!leader.isSelf() || leap.advance(raft, machine.keyspace(), applier.appliedTerm(), context.network())) {
+            proposer.propose(raft);
+            configurations.advance(raft, leader.isSelf(), nowNanos);
+        }
     }
 
     /** Warns if the group has been without a leader for too long at that time, unless that is on purpose. */

@@ -29,6 +29,7 @@ import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -209,9 +210,11 @@ public final class RaftDriver {
     /**
      * Tells the groups, before they {@link #start}, whose disks the operator has given up. The caller keeps those
      * members from connecting.
+     *
+     * @param clock the time of day, to which revisions leap
      */
-    public void giveUp(Set<Long> members) {
-        groups.forEach(group -> group.core().giveUp(members));
+    public void giveUp(Set<Long> members, InstantSource clock) {
+        groups.forEach(group -> group.giveUp(members, clock));
     }
 
     /** As {@link #start(SegmentLog, Configuration, Duration)}, without waiting for founders. */

@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -101,6 +102,7 @@ public final class RaftHost implements AutoCloseable {
     private @Nullable HighWaterMarks marks;
     private UnaryOperator<LogDisk> aroundDisk = UnaryOperator.identity();
     private int segmentBytes = SegmentLogOptions.SEGMENT_BYTES;
+    private Set<Long> givenUp = Set.of();
     private boolean started;
     private boolean stopped;
     private long handOverNanosLeft = TimeUnit.MILLISECONDS.toNanos(HAND_OVER_MILLIS_MAX);
@@ -299,13 +301,9 @@ public final class RaftHost implements AutoCloseable {
                     + " yet, remove it. Otherwise start this node with an empty --data-dir and --initial-cluster-state"
                     + " existing");
         }
-        if (!members.isEmpty()) {
-            LOG.warn(
-                    "members-given-up members={} effect=\"they are refused, and a write that only they have is lost\"",
-                    members.stream().map(Long::toHexString).sorted().toList());
-        }
+        givenUp = Set.copyOf(members);
         admission.giveUp(members);
-        driver.giveUp(members);
+        driver.giveUp(members, InstantSource.system());
     }
 
     /** As {@link #start(Duration)}, without waiting for founders. */
@@ -395,7 +393,21 @@ public final class RaftHost implements AutoCloseable {
             transport.receive(driver::receive);
             options.others().keySet().stream().filter(transport::isConnected).forEach(driver::connected);
         });
-        InitialClusterCheck.requireOneStore(flags, identity, driver.latestMembers());
+        Members latest = driver.latestMembers();
+        InitialClusterCheck.requireOneStore(flags, identity, latest);
+        givenUp.forEach(member -> warnOfGivenUp(member, latest));
+    }
+
+    private static void warnOfGivenUp(long member, Members latest) {
+        String id = Long.toHexString(member);
+        if (latest.contains(member)) {
+            LOG.warn(
+                    "member-given-up member={} effect=\"it is refused, writes that only it has are lost, and revisions"
+                            + " leap so that no fencing token repeats\"",
+                    id);
+        } else if (!latest.list().isEmpty() && !latest.removed().contains(member)) {
+            LOG.warn("given-up-member-unknown member={} members={} remedy=\"check --give-up-members\"", id, latest);
+        }
     }
 
     /**

@@ -155,7 +155,8 @@ public final class ClusterJoin {
                 warned = true;
                 LOG.warn(
                         "join-waits cause={} timeout-ms={} remedy=\"start a majority of the other members, so that they"
-                                + " have a leader. If the volume of {} is only not mounted, stop this node and mount"
+                                + " have a leader; if they run, no-leader in their logs says why they have none."
+                                + " If the volume of {} is only not mounted, stop this node and mount"
                                 + " it: no data have been written or changed there\"",
                         Quoted.of(answers.toString()),
                         millisMax,

@@ -3,6 +3,7 @@ package io.mandate.server.raft.proposal;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.raft.Position;
 import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.memory.MemoryBudget;
@@ -97,6 +98,11 @@ public final class ProposalQueue {
     /** Creates a proposal for {@link #add}. */
     public Proposal proposal(Request request, int bytes) {
         return new Proposal(request, bytes, deadlineNanos(), pending);
+    }
+
+    /** A batch of one request of the leader itself, for whose outcome nobody waits. */
+    public RequestBatch unanswered(Request request, int version) {
+        return RequestBatch.of(List.of(proposal(request, RequestCodec.size(request))), version, limits);
     }
 
     private long deadlineNanos() {

@@ -167,7 +167,7 @@ class ForgetfulMemberTest {
     }
 
     /** The members after {@link #leaveOneCopy}. None of them runs. */
-    private record Roles(long whole, long damaged, long lagging) {}
+    private record Roles(long whole, long damaged, long lagging, long revision) {}
 
     /** Only one member keeps the group's last write: another one has lost it in a crash, and the third lags. */
     private Roles leaveOneCopy(TestCluster cluster, int group) throws IOException {
@@ -176,13 +176,14 @@ class ForgetfulMemberTest {
         long lagging = third(whole, damaged);
         cluster.stop(lagging);
         cluster.put(0, "earlier", "on two disks");
-        cluster.put(group, "k", "acknowledged" + BEYOND_THE_SECTOR);
+        long revision =
+                cluster.put(group, "k", "acknowledged" + BEYOND_THE_SECTOR).revision();
         Path crashed = imageOf(cluster, damaged);
         cluster.stop(damaged);
         cluster.stop(whole);
         damage(crashed, "acknowledged");
         replace(cluster, damaged, crashed);
-        return new Roles(whole, damaged, lagging);
+        return new Roles(whole, damaged, lagging, revision);
     }
 
     /** With two groups, group 0 has a majority without the member, and so could decide to replace it. */
@@ -231,12 +232,13 @@ class ForgetfulMemberTest {
     }
 
     @Test
-    void membersThatHaveGivenUpAnotherElectALeaderWithoutItAndReplaceIt() throws IOException, ClassNotFoundException {
+    void membersThatHaveGivenUpAnotherElectALeaderWithoutItRepeatNoRevisionAndReplaceIt()
+            throws IOException, ClassNotFoundException {
         try (TestCluster cluster = new TestCluster(directory, 3, NO_SNAPSHOTS).startAll()) {
             Roles roles = leaveOneCopy(cluster, 0);
             cluster.startWithout(roles.damaged(), roles.whole());
             cluster.startWithout(roles.lagging(), roles.whole());
-            cluster.put(0, "k", "without it");
+            assertThat(cluster.put(0, "k", "without it").revision()).isGreaterThan(roles.revision());
 
             try (LoggedLines logged = LoggedLines.of(Class.forName("io.mandate.server.raft.transport.PeerPort"))) {
                 cluster.start(roles.whole(), false);

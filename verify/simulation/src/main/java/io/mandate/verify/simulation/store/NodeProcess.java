@@ -99,7 +99,8 @@ final class NodeProcess {
         SegmentLog opened = machine.openLog(loop::force);
         log = opened;
         groups.forEach(group -> group.view().opened(opened));
-        driver.giveUp(environment.givenUp);
+        // At this time no revision leaps, which the witnesses could not follow.
+        driver.giveUp(environment.givenUp, () -> Instant.EPOCH);
         driver.start(opened, machine.isFounder() ? Members.initialConfiguration(options) : Configuration.EMPTY);
         driver.failure().thenAccept(reason -> machine.failed(this, reason));
         network.connect();
