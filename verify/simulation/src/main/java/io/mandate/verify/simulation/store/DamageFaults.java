@@ -12,6 +12,9 @@ final class DamageFaults {
     /** Headers and trailers are a small part of a file, and say the most. */
     private static final int EDGE_BYTES = 48;
 
+    /** The head of a log, its witnesses and its first batches. */
+    private static final int YOUNG_LOG_BYTES = 4_096;
+
     /** Three passes of a node's scrub: an entry that is not applied yet keeps a damaged segment until the next. */
     private static final long SCRUB_NANOS_MAX = 40_000 * MILLIS;
 
@@ -189,7 +192,9 @@ final class DamageFaults {
             int bytes = machine.damage().usedBytes(file);
             int lost = 1 + random.nextInt(Math.min(bytes, 64 << random.nextInt(8)));
             environment.tell(machine, "loses the last " + lost + " of " + bytes + " bytes of " + file);
-            machine.damage().loseTail(file, bytes - lost, random.nextBoolean());
+            // Zeros from the witnesses on would look like a power failure in the first writes of a log.
+            boolean zeroed = random.nextBoolean() && !(file.endsWith("0001.log") && bytes < YOUNG_LOG_BYTES);
+            machine.damage().loseTail(file, bytes - lost, zeroed);
             environment.count(Fault.LOST_TAILS);
         }
     }
