@@ -159,8 +159,10 @@ final class KeyspaceMachine {
         return overgrown;
     }
 
+    /** With the tombstones that they may need, small keys reach the bound of the heap before that of their size. */
     private boolean isAboveShare() {
-        return keyspace.sizeInQuotaBytes() + keyspace.keyPaddingBytes() > dataBytesMax;
+        return keyspace.sizeInQuotaBytes() + keyspace.keyPaddingBytes() > dataBytesMax
+                || keyspace.heapBytes() > dataBytesMax + dataBytesMax / 2;
     }
 
     /** Tells the listeners what was applied. */

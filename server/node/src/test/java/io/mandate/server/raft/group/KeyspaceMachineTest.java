@@ -72,6 +72,19 @@ class KeyspaceMachineTest {
     }
 
     @Test
+    void historyIsAlsoRemovedFirstWhenWhatIsNotInTheSizeFillsTheHeap() {
+        overwrite(5);
+        compact();
+        for (long lease = 1; machine.keyspace().heapBytes() <= 48_000; lease++) {
+            Request grant = Request.of(new Command.LeaseGrant(lease, 60_000));
+            machine.apply(7, 1, List.of(grant), AnswerRules.local(0, false));
+        }
+        overwrite(1);
+        assertThat(machine.keyspace().sizeInQuotaBytes()).isLessThan(32_000);
+        assertThat(machine.mustTrimFirst()).isTrue();
+    }
+
+    @Test
     void aSnapshotThatPinsTheHistoryKeepsEntriesWaitingUntilItIsClosed() {
         KeyspaceSnapshot pinning = machine.capture();
         overwrite(40);
