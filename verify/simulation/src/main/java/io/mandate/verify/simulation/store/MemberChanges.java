@@ -136,7 +136,7 @@ final class MemberChanges {
 
     private void askWhileDown(Machine machine, MemberRequest request, long untilNanos) {
         if (machine.isKeptDown() && !machine.isRetired() && environment.timeline.nowNanos() < untilNanos) {
-            environment.machines().forEach(other -> ask(other, request, members -> {}));
+            environment.machines().forEach(other -> ask(other, request, members -> granted.put(request.id(), members)));
             environment.timeline.in(RETRY_NANOS, () -> askWhileDown(machine, request.again(), untilNanos));
         }
     }
