@@ -151,6 +151,18 @@ public final class RaftCore {
 
     public void recallAcknowledgedByAll(Position stored) {
         promises.noteOfAll(stored);
+        recallKeptIndex(log.has(stored) ? stored.index() : 0);
+    }
+
+    /**
+     * The last entry on the disk that is known to be committed. The caller may store it too, and give it back, so that
+     * this member still keeps such entries from a leader that lacks them.
+     */
+    public long keptIndex() {
+        return Math.min(log.lastCommitted().index(), log.durableIndex());
+    }
+
+    public void recallKeptIndex(long stored) {
         log.recallCommitted(stored);
     }
 

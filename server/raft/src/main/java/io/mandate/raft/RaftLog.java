@@ -199,11 +199,9 @@ final class RaftLog {
         return has(previous);
     }
 
-    /** Takes an entry that was known to be committed before a restart, if the log still has it. */
-    void recallCommitted(Position committed) {
-        if (has(committed)) {
-            recalledIndex = committed.index();
-        }
+    /** Takes an index up to which this log was known to be committed before a restart. */
+    void recallCommitted(long index) {
+        recalledIndex = Math.max(recalledIndex, Math.min(index, lastIndex));
     }
 
     /** The last entry that no leader may replace. */

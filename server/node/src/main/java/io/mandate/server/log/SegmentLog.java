@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SegmentLog implements AutoCloseable {
     /** The longest note of a group: every file begins with those of all groups. */
-    public static final int NOTE_BYTES_MAX = 48;
+    public static final int NOTE_BYTES_MAX = 56;
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);
 

@@ -114,7 +114,7 @@ class SegmentLogTest {
             assertThat(Files.exists(directory.resolve(Segment.name(1)))).isFalse();
             assertThatThrownBy(() -> log.write(new LogBatch().note(1, entry(SegmentLog.NOTE_BYTES_MAX + 1, 1))))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("a note of 49 bytes for group 1");
+                    .hasMessageContaining("a note of 57 bytes for group 1");
         }
         try (SegmentLog log = open()) {
             assertThat(log.note(2)).isEqualTo(second);

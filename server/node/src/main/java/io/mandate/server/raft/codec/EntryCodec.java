@@ -30,6 +30,7 @@ public final class EntryCodec {
     private static final int POSITION_BYTES = 2 * Long.BYTES;
     private static final int DOUBT_OFFSET = 2 * Long.BYTES;
     private static final int ACKNOWLEDGED_OFFSET = DOUBT_OFFSET + POSITION_BYTES;
+    private static final int COMMITTED_OFFSET = ACKNOWLEDGED_OFFSET + POSITION_BYTES;
 
     private EntryCodec() {}
 
@@ -122,24 +123,27 @@ public final class EntryCodec {
 
     /** A group's note in the log that has only a ballot. */
     public static byte[] writeBallot(Ballot ballot) {
-        return writeNote(ballot, Position.ZERO);
+        return writeNote(ballot, Position.ZERO, 0);
     }
 
     /**
-     * A group's note in the log. A position is an index (8) and a term (8). Format 2 of the log has neither of the two.
+     * A group's note in the log. A position is an index (8) and a term (8). Format 2 of the log has neither of the two,
+     * and format 3 has no committed index.
      *
      * <pre>
-     *   Raft term (8) | vote (8) | position of the doubt | position that all members have acknowledged
+     *   Raft term (8) | vote (8) | position of the doubt | position that all members have acknowledged |
+     *   committed index (8)
      * </pre>
      */
-    public static byte[] writeNote(Ballot ballot, Position acknowledgedByAll) {
-        return ByteBuffer.allocate(ACKNOWLEDGED_OFFSET + POSITION_BYTES)
+    public static byte[] writeNote(Ballot ballot, Position acknowledgedByAll, long committedIndex) {
+        return ByteBuffer.allocate(COMMITTED_OFFSET + Long.BYTES)
                 .putLong(ballot.term())
                 .putLong(ballot.vote())
                 .putLong(ballot.doubt().index())
                 .putLong(ballot.doubt().term())
                 .putLong(acknowledgedByAll.index())
                 .putLong(acknowledgedByAll.term())
+                .putLong(committedIndex)
                 .array();
     }
 
@@ -152,6 +156,10 @@ public final class EntryCodec {
 
     public static Position readAcknowledgedByAll(byte[] note) {
         return readPosition(note, ACKNOWLEDGED_OFFSET);
+    }
+
+    public static long readCommittedIndex(byte[] note) {
+        return note.length <= COMMITTED_OFFSET ? 0 : ByteBuffer.wrap(note).getLong(COMMITTED_OFFSET);
     }
 
     private static Position readPosition(byte[] note, int offset) {

@@ -33,6 +33,9 @@ final class GroupLog {
     /** How long a member waits for a snapshot in place of a damaged entry, before the core asks for the entry again. */
     private static final long HEALING_NANOS = 200_000_000;
 
+    /** How often the note is written only for its committed index, which would otherwise enlarge each batch. */
+    private static final long COMMIT_NOTE_NANOS = 100_000_000;
+
     private final GroupContext context;
     private final int group;
     private final GroupSnapshots snapshots;
@@ -48,6 +51,11 @@ final class GroupLog {
 
     /** The latest entry of which the note says that all members have acknowledged it. */
     private Position acknowledgedByAll = Position.ZERO;
+
+    /** The last entry on the disk of which the note says that it is committed, and when that note was made. */
+    private long committedIndex;
+
+    private long notedNanos;
 
     /** The position of {@link #writtenIndex}, once this process has written something. */
     private Position written = Position.ZERO;
@@ -73,6 +81,8 @@ final class GroupLog {
         byte[] note = opened.note(group);
         ballot = EntryCodec.readBallot(note);
         acknowledgedByAll = EntryCodec.readAcknowledgedByAll(note);
+        committedIndex = EntryCodec.readCommittedIndex(note);
+        notedNanos = context.loop().nanoTime();
         log = opened;
         return () -> new LogEntries(opened, group, last.index() + 1, context.versions());
     }
@@ -96,8 +106,12 @@ final class GroupLog {
         return acknowledgedByAll;
     }
 
-    /** Adds to a batch what {@code ready} wants on the disk, and an entry that all members have acknowledged. */
-    void addTo(LogBatch batch, Ready ready, Position acknowledged) {
+    long committedIndex() {
+        return committedIndex;
+    }
+
+    /** Adds to a batch what {@code ready} wants on the disk, and what the core knows to be committed. */
+    void addTo(LogBatch batch, Ready ready, RaftCore core) {
         ready.restored().ifPresent(snapshot -> {
             snapshots.install(snapshot);
             written = snapshot.last();
@@ -105,7 +119,7 @@ final class GroupLog {
             batch.reset(group, writtenIndex + 1);
         });
         if (ready.ballot().isPresent() || !ready.entries().isEmpty()) {
-            note(batch, ready, acknowledged);
+            note(batch, ready, core);
         }
         snapshots.shorten(batch);
         if (!ready.entries().isEmpty()) {
@@ -125,18 +139,22 @@ final class GroupLog {
         }
     }
 
-    /** What all have acknowledged is not worth an fsync of its own, so it only joins other changes. */
-    private void note(LogBatch batch, Ready ready, Position acknowledged) {
+    /** What is committed, and what all have acknowledged, is not worth an fsync, so it only joins other changes. */
+    private void note(LogBatch batch, Ready ready, RaftCore core) {
+        Position acknowledged = core.acknowledgedByAll();
         boolean advanced = acknowledged.index() > acknowledgedByAll.index();
-        if (advanced || ready.ballot().isPresent()) {
+        long nowNanos = context.loop().nanoTime();
+        if (advanced || ready.ballot().isPresent() || nowNanos - notedNanos >= COMMIT_NOTE_NANOS) {
+            notedNanos = nowNanos;
             ballot = ready.ballot().orElse(ballot);
             acknowledgedByAll = advanced ? acknowledged : acknowledgedByAll;
-            batch.note(group, EntryCodec.writeNote(ballot, acknowledgedByAll));
+            committedIndex = core.keptIndex();
+            batch.note(group, EntryCodec.writeNote(ballot, acknowledgedByAll, committedIndex));
         }
     }
 
     private void noteWhatMayBeLost(LogBatch batch) {
-        batch.noteIfLost(group, EntryCodec.writeNote(ballot.ifLost(written), acknowledgedByAll));
+        batch.noteIfLost(group, EntryCodec.writeNote(ballot.ifLost(written), acknowledgedByAll, committedIndex));
     }
 
     /** Reads entries in the background, for a member that is far behind. */

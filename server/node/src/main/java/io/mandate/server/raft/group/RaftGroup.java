@@ -155,6 +155,7 @@ public final class RaftGroup {
         try {
             RaftCore restored = restore(opened, initial, random);
             restored.recallAcknowledgedByAll(log.acknowledgedByAll());
+            restored.recallKeptIndex(log.committedIndex());
             leader.update(restored.term(), NO_LEADER);
             core.start(restored);
         } catch (UnreadableBatchException newer) {
@@ -251,7 +252,7 @@ public final class RaftGroup {
 
     /** Adds what must be written before {@link #persisted}. */
     public void addTo(LogBatch batch, Ready ready) {
-        log.addTo(batch, ready, core.acknowledgedByAll());
+        log.addTo(batch, ready, core.get());
     }
 
     /** What {@link #addTo} has added is on the disk. */

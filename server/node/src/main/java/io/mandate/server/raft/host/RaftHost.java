@@ -509,6 +509,11 @@ public final class RaftHost implements AutoCloseable {
         stop();
     }
 
+    /** The note of a group in the log of the started node. */
+    synchronized byte[] note(int group) {
+        return Objects.requireNonNull(log).note(group);
+    }
+
     PeerDirectory peers() {
         return driver.peers();
     }

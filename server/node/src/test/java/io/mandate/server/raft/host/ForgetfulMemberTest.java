@@ -11,6 +11,7 @@ import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
+import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.group.GroupCore;
 import io.mandate.server.raft.group.RaftReplica;
 import java.io.IOException;
@@ -282,6 +283,39 @@ class ForgetfulMemberTest {
             assertThat(Files.readString(dataOf(3).resolve("log/0000000000000001.log"), StandardCharsets.ISO_8859_1))
                     .doesNotContain("another history");
         }
+    }
+
+    /** The third member is down all the time, so nothing is known to be acknowledged by all. */
+    @Test
+    void aMemberRemembersOverARestartWhatWasCommittedWithoutTheThirdAndKeepsIt() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, 3, NO_SNAPSHOTS).startAll()) {
+            long newest = TestCluster.id(cluster.leader());
+            long older = TestCluster.id(cluster.follower());
+            long lagging = third(newest, older);
+            Path before = imageOf(cluster, lagging);
+            cluster.stop(lagging);
+            Path image = imageOf(cluster, older);
+            cluster.put(0, "k", "only copy");
+            long index = cluster.leader().status().appliedIndex();
+            eventually("the committed index to be stored", () -> {
+                cluster.put(0, "later", "v");
+                return storedCommittedIndex(cluster, newest) >= index;
+            });
+            Path crashed = imageOf(cluster, newest);
+            List.of(older, newest).forEach(cluster::stop);
+            replace(cluster, lagging, before);
+            replace(cluster, older, image);
+            replace(cluster, newest, crashed);
+            cluster.start(older, false);
+            cluster.start(lagging, false);
+            cluster.put(0, "k", "another history");
+
+            assertThat(TestCluster.get(cluster.start(newest, false).failure())).contains("two histories");
+        }
+    }
+
+    private static long storedCommittedIndex(TestCluster cluster, long member) {
+        return EntryCodec.readCommittedIndex(cluster.host(member).note(0));
     }
 
     private static boolean isAcknowledgedByAll(TestCluster cluster, long member, long index) {
