@@ -1,6 +1,7 @@
 package io.mandate.testkit;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class StoreProcess implements AutoCloseable {
+    private static final int FREEZE_LOOKS_MAX = 500;
+
     private static final PortBlocks PORTS = new PortBlocks();
 
     /** How to start the server. */
@@ -127,6 +130,17 @@ public final class StoreProcess implements AutoCloseable {
     /** Stops the process as a frozen machine does: its connections stay open, and nobody answers. */
     public void freeze() throws IOException, InterruptedException {
         signal("-STOP");
+        // On a busy machine the other threads go on answering until the one that got the signal has run.
+        for (int looks = 0; looks < FREEZE_LOOKS_MAX && process.isAlive() && !isStopped(); looks++) {
+            Thread.sleep(10);
+        }
+    }
+
+    private boolean isStopped() throws IOException {
+        Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", String.valueOf(process.pid())).start();
+        try (InputStream state = ps.getInputStream()) {
+            return new String(state.readAllBytes(), StandardCharsets.US_ASCII).contains("T");
+        }
     }
 
     /** Lets a frozen process go on. */
