@@ -75,16 +75,24 @@ class PostgresTest {
     void aProxyThatDoesNotKnowPreparedStatementsIsFoundOut() throws Exception {
         String url = Server.PGBOUNCER.url().replace("&prepareThreshold=0", "");
         try (HikariDataSource pool = Server.pool(url);
-                JdbcRecords records = open(pool, OPTIONS)) {
-            eventually("a statement meets a session that has prepared it", () -> {
-                List<CompletableFuture<VersionedRecord>> reads =
-                        Stream.generate(() -> records.read("keys/1")).limit(20).toList();
-                return reads.stream()
-                        .map(read -> read.handle((found, failure) -> failure != null
-                                && String.valueOf(failure.getMessage()).contains("prepareThreshold=0")))
-                        .anyMatch(CompletableFuture::join);
-            });
+                JdbcRecords records = open(pool, OPTIONS);
+                Connection other = DriverManager.getConnection(Server.PGBOUNCER.url());
+                Statement statement = other.createStatement()) {
+            boolean foundOut = isFoundOut(records);
+            // The proxy reuses its latest session. While this transaction has that one, the store gets another.
+            other.setAutoCommit(false);
+            statement.execute("SELECT 1");
+            eventually("a statement meets another session", () -> foundOut || isFoundOut(records));
         }
+    }
+
+    private static boolean isFoundOut(JdbcRecords records) {
+        List<CompletableFuture<VersionedRecord>> reads =
+                Stream.generate(() -> records.read("keys/1")).limit(20).toList();
+        return reads.stream()
+                .map(read -> read.handle((found, failure) ->
+                        failure != null && String.valueOf(failure.getMessage()).contains("prepareThreshold=0")))
+                .anyMatch(CompletableFuture::join);
     }
 
     @Test
