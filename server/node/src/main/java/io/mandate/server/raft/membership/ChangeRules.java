@@ -142,7 +142,7 @@ final class ChangeRules {
     }
 
     /**
-     * Nobody connects to a member whose place another disk has, so the other voters must commit its removal alone. The
+     * A member whose place another disk has may never return, so the other voters must commit its removal alone. The
      * decision does not prove that they can: a node that has its volume again may have acknowledged it.
      *
      * @param voters those of group 0, which may still include members that were replaced before
