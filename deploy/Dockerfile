@@ -22,8 +22,9 @@ RUN ln -s /opt/mandate/mandate /usr/local/bin/mandate \
 USER 10001:10001
 WORKDIR /var/lib/mandate
 VOLUME /var/lib/mandate
-ENV MANDATE_DATA_DIR=/var/lib/mandate/data \
-    MANDATE_LISTEN_CLIENT_URLS=http://0.0.0.0:2379
+# Defaults rank below all settings of the user.
+ENV MANDATE_DEFAULT_DATA_DIR=/var/lib/mandate/data \
+    MANDATE_DEFAULT_LISTEN_CLIENT_URLS=http://0.0.0.0:2379
 EXPOSE 2379 2380
 ENTRYPOINT ["mandate"]
 CMD ["server"]

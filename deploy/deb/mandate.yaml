@@ -1,10 +1,11 @@
 # The settings of this node: the flags of 'mandate server --help', without their first dashes.
 # As it is, this is a cluster of one that only this machine can reach.
+# A setting that begins with default- counts only if no flag, variable or other line has that setting.
 
-data-dir: /var/lib/mandate/data
+default-data-dir: /var/lib/mandate/data
 
 # History counts towards the space quota.
-auto-compaction-retention: 1h
+default-auto-compaction-retention: 1h
 
 # For a cluster of three, set these on each member BEFORE its first start.
 #name: n1

@@ -4,8 +4,9 @@ kind: ConfigMap
 metadata:
   name: mandate
 data:
-  # Change it to "existing" once the cluster runs: a member that has lost its volume then joins again by itself.
-  MANDATE_INITIAL_CLUSTER_STATE: new
-  MANDATE_AUTO_COMPACTION_RETENTION: 1h
+  # Set this once the cluster runs: a member that has lost its volume then joins again by itself.
+  #MANDATE_INITIAL_CLUSTER_STATE: existing
+  # Defaults rank below all settings of the user.
+  MANDATE_DEFAULT_AUTO_COMPACTION_RETENTION: 1h
   # A pod comes back with another address, and the JVM would remember the old one for 30 seconds.
-  MANDATE_JAVA_OPTS: -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1
+  MANDATE_DEFAULT_JAVA_OPTS: -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1

@@ -4,7 +4,7 @@ metadata:
   name: mandate
 spec:
   serviceName: mandate-members
-  # As many as --initial-cluster has. Scaling alone does not change the members: see docs/server/install.md.
+  # As many as the initial cluster has. Scaling alone does not change the members: see docs/server/install.md.
   replicas: 3
   # The first member is not ready without the second. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
@@ -44,15 +44,16 @@ spec:
       containers:
         - name: mandate
           image: mandate
+          # Defaults rank below all settings of the user. A list is replaced as a whole.
           args:
             - server
-            - --name=$(POD)
-            - --advertise-client-urls=http://$(POD).$(DOMAIN):2379
-            - --listen-peer-urls=http://0.0.0.0:2380
-            - --initial-advertise-peer-urls=http://$(POD).$(DOMAIN):2380
-            - --initial-cluster=mandate-0=http://mandate-0.$(DOMAIN):2380
-            - --initial-cluster=mandate-1=http://mandate-1.$(DOMAIN):2380
-            - --initial-cluster=mandate-2=http://mandate-2.$(DOMAIN):2380
+            - --default-name=$(POD)
+            - --default-advertise-client-urls=http://$(POD).$(DOMAIN):2379
+            - --default-listen-peer-urls=http://0.0.0.0:2380
+            - --default-initial-advertise-peer-urls=http://$(POD).$(DOMAIN):2380
+            - --default-initial-cluster=mandate-0=http://mandate-0.$(DOMAIN):2380
+            - --default-initial-cluster=mandate-1=http://mandate-1.$(DOMAIN):2380
+            - --default-initial-cluster=mandate-2=http://mandate-2.$(DOMAIN):2380
           envFrom:
             - configMapRef:
                 name: mandate

@@ -262,6 +262,18 @@ class LauncherTest {
 
     @ParameterizedTest
     @MethodSource("shells")
+    void aPackagesJvmOptionsRankBelowThoseOfTheUser(String shell) throws Exception {
+        ShellScript.Outcome outcome = run("""
+                export MANDATE_DEFAULT_JAVA_OPTS='-Dtried.a=1 -Dtried.b=1 -Dtried.c=1'
+                JAVA_TOOL_OPTIONS=-Dtried.a=2 MANDATE_JAVA_OPTS=-Dtried.b=2 $1 dist/mandate server
+                """, shell);
+        assertThat(outcome.lines())
+                .filteredOn(line -> line.startsWith("<-Dtried"))
+                .containsExactly("<-Dtried.c=1>", "<-Dtried.b=2>");
+    }
+
+    @ParameterizedTest
+    @MethodSource("shells")
     void theJvmReadsUtf8AndIsToldTheCallersLocale(String shell) throws Exception {
         ShellScript.Outcome outcome = run("""
                 $1 dist/mandate status

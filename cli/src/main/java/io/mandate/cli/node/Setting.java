@@ -10,6 +10,9 @@ import java.util.List;
  * @param origin where it was found, for messages
  */
 record Setting(String name, String value, Source source, String origin) {
+    /** Before a name, in any source but etcd's variables: the value counts only if no source has the name itself. */
+    static final String DEFAULT = "default-";
+
     /** A later one takes precedence. */
     enum Source {
         ETCD_VARIABLE,
@@ -28,6 +31,19 @@ record Setting(String name, String value, Source source, String origin) {
 
     Setting with(String otherValue) {
         return new Setting(name, otherValue, source, origin);
+    }
+
+    boolean isDefault() {
+        return name.startsWith(DEFAULT);
+    }
+
+    Setting named(String otherName) {
+        return new Setting(otherName, value, source, origin);
+    }
+
+    /** The name of the setting that {@code name} gives a value or a default. */
+    static String withoutDefault(String name) {
+        return name.startsWith(DEFAULT) ? name.substring(DEFAULT.length()) : name;
     }
 
     /** The items of a list, without the blanks around them. */

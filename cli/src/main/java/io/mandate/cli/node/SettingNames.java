@@ -30,7 +30,7 @@ final class SettingNames {
 
     /** The flag that serves a setting, with its hyphens. */
     Optional<String> flagOf(String name) {
-        return Optional.ofNullable(served.get(name)).map(OptionSpec::longestName);
+        return Optional.ofNullable(served.get(Setting.withoutDefault(name))).map(OptionSpec::longestName);
     }
 
     /** The names of all flags that a node has, with commas between them. */
@@ -45,9 +45,10 @@ final class SettingNames {
 
     /** Empty if nobody knows the name. */
     Optional<Shape> shapeOf(String name) {
-        OptionSpec option = served.get(name);
+        OptionSpec option = served.get(Setting.withoutDefault(name));
         if (option == null) {
-            return EtcdFlag.named(name).map(flag -> flag.isSwitch() ? Shape.SWITCH : Shape.LIST);
+            return EtcdFlag.named(Setting.withoutDefault(name))
+                    .map(flag -> flag.isSwitch() ? Shape.SWITCH : Shape.LIST);
         }
         if (option.isMultiValue()) {
             return Optional.of(Shape.LIST);

@@ -6,7 +6,6 @@ import io.mandate.cli.arguments.WrongValue;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.cli.node.Setting.Shape;
 import io.mandate.cli.node.Setting.Source;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -53,16 +52,16 @@ final class SettingSources {
 
     private void merge(List<String> arguments, Map<String, String> environment) {
         List<Setting> all = new ArrayList<>(SettingVariables.read(environment, names, findings));
+        PackageDefaults.removeEmptied(all);
         all.addAll(SettingArguments.read(arguments, names, findings));
         all.removeIf(this::isUnset);
         all.sort(Comparator.comparing(Setting::source));
-        all.stream()
-                .filter(setting -> setting.name().equals("config-file"))
-                .reduce((earlier, later) -> later)
-                .ifPresent(file -> all.addAll(SettingsFile.read(Path.of(file.value()), names, findings)));
+        PackageDefaults defaults = new PackageDefaults(findings);
+        all.addAll(defaults.readFiles(all, file -> SettingsFile.read(file, names, findings)));
         all.removeIf(this::isUnset);
         all.sort(Comparator.comparing(Setting::source));
         all.forEach(setting -> settings.merge(setting.name(), setting, this::later));
+        defaults.fillIn(settings);
     }
 
     private boolean isUnset(Setting setting) {
@@ -82,7 +81,7 @@ final class SettingSources {
             return later.with(earlier.value() + "," + later.value());
         }
         boolean isSurprising = earlier.source() == later.source() || earlier.source() == Source.ETCD_VARIABLE;
-        if (isSurprising && !earlier.value().equals(later.value())) {
+        if (isSurprising && !earlier.isDefault() && !earlier.value().equals(later.value())) {
             findings.ignored(earlier.origin(), "the later " + later.origin() + " takes precedence", true);
         }
         return later;
@@ -142,7 +141,8 @@ final class SettingSources {
                 .map(flag -> flag.group().substring(2))
                 .distinct()
                 .flatMap(name -> Optional.ofNullable(settings.get(SettingNames.canonical(name))).stream())
-                .filter(setting -> setting.source() != Source.FLAG)
+                .filter(setting ->
+                        setting.source() != Source.FLAG || setting.origin().contains(Setting.DEFAULT))
                 .map(setting -> "--" + setting.name() + " is set by " + setting.origin())
                 .toList();
         return origins.isEmpty() ? message : message + " (" + String.join(", ", origins) + ")";

@@ -19,6 +19,7 @@ final class SettingVariables {
             "MANDATE_STORE",
             "MANDATE_DRIVERS",
             "MANDATE_JAVA_OPTS",
+            "MANDATE_DEFAULT_JAVA_OPTS",
             "MANDATE_DEBUG",
             "MANDATE_HELP",
             "MANDATE_VERSION");
@@ -45,7 +46,7 @@ final class SettingVariables {
                     .toLowerCase(Locale.ROOT)
                     .replace('_', '-'));
             String origin = "environment variable " + variable;
-            if (names.shapeOf(name).isPresent()) {
+            if (names.shapeOf(name).isPresent() && (isOwn || !name.startsWith(Setting.DEFAULT))) {
                 String text = Variables.withoutReturn(value);
                 settings.add(new Setting(name, text, isOwn ? Source.MANDATE_VARIABLE : Source.ETCD_VARIABLE, origin));
                 return;

@@ -48,6 +48,11 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
                 .map(owner -> owner.substring(name.length() + OF_CLUSTER.length()));
     }
 
+    /** Whether any member has begun a store in a data directory, by a start or a restore. */
+    public static boolean hasBegunIn(Path dataDirectory) {
+        return RaftHost.hasData(dataDirectory);
+    }
+
     URI ownUrl() {
         return requireNonNull(peerUrls.get(name));
     }

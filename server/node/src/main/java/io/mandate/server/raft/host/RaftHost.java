@@ -133,6 +133,11 @@ public final class RaftHost implements AutoCloseable {
         return Identity.ownerOf(directory);
     }
 
+    /** Whether a node has begun a store in a directory. */
+    public static boolean hasData(Path directory) {
+        return Identity.hasData(directory);
+    }
+
     /**
      * Opens a host whose last start has found damage. The cluster gives it a new id, and then the damaged files are set
      * aside; that can take 20 seconds.

@@ -224,15 +224,19 @@ public final class Identity implements AutoCloseable {
 
     /** A directory with members, a log or snapshots has lost its identity, and must not be taken for a new one. */
     private static void requireNoData(Path directory) {
-        if (Files.exists(directory.resolve(INITIALIZING))) {
-            return;
-        }
-        if (Files.exists(directory.resolve(KnownDisks.FILE))
-                || hasFiles(directory.resolve("log"))
-                || hasFiles(directory.resolve("snapshots"))) {
+        if (hasData(directory)) {
             throw new DamagedFileException(
                     directory.resolve(IdentityFile.FILE) + " is missing, but the directory has data");
         }
+    }
+
+    /** Whether a node has begun a store in a directory, also if its files are damaged. */
+    public static boolean hasData(Path directory) {
+        return Files.exists(directory.resolve(IdentityFile.FILE))
+                || (!Files.exists(directory.resolve(INITIALIZING))
+                        && (Files.exists(directory.resolve(KnownDisks.FILE))
+                                || hasFiles(directory.resolve("log"))
+                                || hasFiles(directory.resolve("snapshots"))));
     }
 
     private static boolean hasFiles(Path directory) {

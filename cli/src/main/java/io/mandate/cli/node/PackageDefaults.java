@@ -1,0 +1,106 @@
+package io.mandate.cli.node;
+
+import io.mandate.cli.node.Setting.Source;
+import io.mandate.server.InitialCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The settings whose names begin with {@code default-}. An image, a unit or a manifest gives its values so, and they
+ * rank below all settings of the user, wherever each is written.
+ */
+final class PackageDefaults {
+    private final Findings findings;
+
+    /** Whether the user has named another file than the package. */
+    private boolean hasTwoFiles;
+
+    PackageDefaults(Findings findings) {
+        this.findings = findings;
+    }
+
+    /** An empty variable is the only way to take back a variable of an image. */
+    static void removeEmptied(List<Setting> variables) {
+        List<String> emptied = variables.stream()
+                .filter(variable -> variable.source() == Source.MANDATE_VARIABLE
+                        && variable.value().isEmpty())
+                .map(variable -> Setting.DEFAULT + variable.name())
+                .toList();
+        variables.removeIf(variable -> emptied.contains(variable.name()));
+    }
+
+    /**
+     * The settings of the files that others name. Beside the user's file, the package's gives defaults: it may be all
+     * that says where the data are, or that clients need a certificate.
+     *
+     * @param others in the order of their precedence
+     */
+    List<Setting> readFiles(List<Setting> others, Function<Path, List<Setting>> reader) {
+        Optional<Path> ofPackage = lastFile(others, Setting.DEFAULT + "config-file");
+        Optional<Path> file = lastFile(others, "config-file").or(() -> ofPackage);
+        List<Setting> read = new ArrayList<>();
+        hasTwoFiles = ofPackage.filter(Files::exists).isPresent() && !isSame(ofPackage.get(), file.orElseThrow());
+        if (hasTwoFiles) {
+            List<Setting> lower = reader.apply(ofPackage.orElseThrow());
+            lower.stream().filter(Setting::isDefault).forEach(read::add);
+            lower.stream()
+                    .filter(setting -> !setting.isDefault())
+                    .forEach(setting -> read.add(setting.named(Setting.DEFAULT + setting.name())));
+        }
+        file.map(reader).ifPresent(read::addAll);
+        return read;
+    }
+
+    private static Optional<Path> lastFile(List<Setting> settings, String name) {
+        return settings.stream()
+                .filter(setting -> setting.name().equals(name))
+                .reduce((earlier, later) -> later)
+                .map(setting -> Path.of(setting.value()));
+    }
+
+    /** Gives each default its setting's name, or drops it if the user has that setting. */
+    void fillIn(Map<String, Setting> settings) {
+        for (Setting fallback :
+                settings.values().stream().filter(Setting::isDefault).toList()) {
+            settings.remove(fallback.name());
+            String name = Setting.withoutDefault(fallback.name());
+            Setting given = settings.putIfAbsent(name, fallback.named(name));
+            if (given != null && name.equals("data-dir")) {
+                requireNoDataLeft(given, fallback);
+            }
+        }
+    }
+
+    /**
+     * The packages of release 771cf597 rank their directory above etcd's variable, and the image also above a file. So
+     * such a node has its data in the package's directory, whatever the other one holds, and only the operator knows
+     * which store counts. A flag or Mandate's variable says so.
+     */
+    private void requireNoDataLeft(Setting given, Setting fallback) {
+        boolean wasOutranked = given.source() == Source.ETCD_VARIABLE
+                || (given.source() == Source.FILE && (fallback.source() != Source.FILE || hasTwoFiles));
+        Path wanted = Path.of(given.value());
+        Path used = Path.of(fallback.value());
+        if (wasOutranked && !isSame(wanted, used) && InitialCluster.hasBegunIn(used)) {
+            findings.fault(given.origin() + " names the data directory " + wanted + ", but the package's directory "
+                    + used + " has a node's data, which would be left behind. To go on with those, set"
+                    + " MANDATE_DATA_DIR=" + used + ", or move them to an empty " + wanted + ". To serve what "
+                    + wanted + " has" + (InitialCluster.hasBegunIn(wanted) ? "" : ", which is no store of Mandate")
+                    + ", set MANDATE_DATA_DIR=" + wanted + ", or move " + used + " away");
+        }
+    }
+
+    private static boolean isSame(Path one, Path other) {
+        try {
+            return Files.isSameFile(one, other);
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+}
