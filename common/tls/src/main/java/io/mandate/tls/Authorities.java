@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * certificate does not count (its extended key usage does), and a host's name may have an underscore. Thread-safe.
  */
 final class Authorities extends X509ExtendedTrustManager {
-    private static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|.*:.*");
+    static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|.*:.*");
 
     private interface Check {
         void run(X509ExtendedTrustManager jvm, X509Certificate[] chain) throws CertificateException;
@@ -147,7 +147,7 @@ final class Authorities extends X509ExtendedTrustManager {
 
     private void checkServer(X509Certificate[] chain, String type, @Nullable SSLSession handshake, Check withUsualHost)
             throws CertificateException {
-        Optional<UnusualHost> host = UnusualHost.of(handshake);
+        Optional<UnusualHost> host = chain.length == 0 ? Optional.empty() : UnusualHost.of(handshake, chain[0]);
         if (host.isPresent()) {
             checkServerTrusted(chain, type);
             host.get().requireIn(chain[0]);

@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** A server's name that the JVM matches with no certificate, such as {@code stack_etcd}. */
+/**
+ * A server's name that the JVM matches with no certificate, such as {@code stack_etcd}, or not with one whose names end
+ * with a dot.
+ */
 record UnusualHost(String name) {
     /** The kind of an alternative name, RFC 5280 §4.2.1.6. */
     private static final int DNS_NAME = 2;
@@ -18,27 +21,39 @@ record UnusualHost(String name) {
     /** gRPC leaves the port on a name that {@link java.net.URI} does not know. */
     private static final Pattern HOST = Pattern.compile("([\\w.-]+?)\\.?(:\\d+)?");
 
-    /** The host to which a handshake goes, if it is unusual. */
-    static Optional<UnusualHost> of(@Nullable SSLSession handshake) {
+    /** The host to which a handshake goes, if it or the server's certificate is unusual. */
+    static Optional<UnusualHost> of(@Nullable SSLSession handshake, X509Certificate certificate)
+            throws CertificateException {
         String peer = handshake == null ? null : handshake.getPeerHost();
         Matcher host = HOST.matcher(peer == null ? "" : peer);
-        return host.matches() && (host.group(1).contains("_") || host.group(2) != null)
-                ? Optional.of(new UnusualHost(host.group(1)))
-                : Optional.empty();
+        if (!host.matches()) {
+            return Optional.empty();
+        }
+        boolean isUnusual = host.group(1).contains("_")
+                || host.group(2) != null
+                || (!Authorities.ADDRESS.matcher(host.group(1)).matches()
+                        && namesIn(certificate).stream().anyMatch(name -> name.endsWith(".")));
+        return isUnusual ? Optional.of(new UnusualHost(host.group(1))) : Optional.empty();
     }
 
-    /** Only alternative names count, and a wildcard stands for exactly the first label (RFC 9525 §6.3). */
-    void requireIn(X509Certificate certificate) throws CertificateException {
+    private static List<String> namesIn(X509Certificate certificate) throws CertificateException {
         Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
-        List<String> names = alternatives == null
+        return alternatives == null
                 ? List.of()
                 : alternatives.stream()
                         .filter(alternative -> alternative.get(0).equals(DNS_NAME))
                         .map(alternative -> (String) alternative.get(1))
                         .toList();
+    }
+
+    /** Only alternative names count, and a wildcard stands for exactly the first label (RFC 9525 §6.3). */
+    void requireIn(X509Certificate certificate) throws CertificateException {
+        List<String> names = namesIn(certificate);
         int dot = name.indexOf('.');
         String wildcard = dot > 0 ? "*" + name.substring(dot) : name;
-        if (names.stream().noneMatch(valid -> valid.equalsIgnoreCase(name) || valid.equalsIgnoreCase(wildcard))) {
+        if (names.stream()
+                .map(valid -> valid.replaceFirst("\\.$", ""))
+                .noneMatch(valid -> valid.equalsIgnoreCase(name) || valid.equalsIgnoreCase(wildcard))) {
             throw new CertificateException("the certificate is valid for the names " + names + ", not for " + name);
         }
     }

@@ -32,7 +32,11 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
             throw new IllegalArgumentException("node name '" + name + "' is not in the initial cluster "
                     + peerUrls.keySet() + ": name and initial cluster must agree");
         }
-        if (peerUrls.values().stream().distinct().count() < peerUrls.size()) {
+        if (peerUrls.values().stream()
+                        .map(url -> url.toString().replace(".:", ":"))
+                        .distinct()
+                        .count()
+                < peerUrls.size()) {
             throw new IllegalArgumentException("two nodes of the initial cluster have the same peer URL: " + peerUrls);
         }
         if (peerUrls.values().stream().map(URI::getScheme).distinct().count() > 1) {

@@ -88,11 +88,12 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
     }
 
     public static boolean isSameUrl(String one, String other) {
-        return withoutScheme(one).equalsIgnoreCase(withoutScheme(other));
+        return address(one).equalsIgnoreCase(address(other));
     }
 
-    private static String withoutScheme(String url) {
-        return url.substring(url.indexOf(':') + 1);
+    /** Without the scheme, and without the dot that ends an absolute name. */
+    private static String address(String url) {
+        return url.substring(url.indexOf(':') + 1).replace(".:", ":");
     }
 
     /** By id. */

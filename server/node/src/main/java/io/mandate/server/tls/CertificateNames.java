@@ -56,7 +56,7 @@ public final class CertificateNames {
                         .filter(name -> name.get(0).equals(address == null ? DNS_NAME : IP_ADDRESS))
                         .map(name -> (String) name.get(1))
                         .anyMatch(name -> address == null
-                                ? matches(name, host)
+                                ? matches(UrlAuthority.withoutRoot(name), UrlAuthority.withoutRoot(host))
                                 : Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
     }
 

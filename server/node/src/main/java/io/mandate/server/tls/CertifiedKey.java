@@ -94,7 +94,7 @@ public record CertifiedKey(PrivateKey key, X509Certificate certificate) {
     private static GeneralName name(String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         return address == null
-                ? new GeneralName(GeneralName.dNSName, host)
+                ? new GeneralName(GeneralName.dNSName, UrlAuthority.withoutRoot(host))
                 : new GeneralName(GeneralName.iPAddress, NetUtil.bytesToIpAddress(address));
     }
 

@@ -185,9 +185,8 @@ public final class PortTls implements AutoCloseable {
 
     /** The handler for a connection to an address, for whose host the other side's certificate must be valid. */
     public SslHandler connecting(Channel channel, InetSocketAddress address) {
-        return loaded.get()
-                .connecting()
-                .newHandler(channel.alloc(), address.getHostString(), address.getPort(), handshakes);
+        String host = UrlAuthority.withoutRoot(address.getHostString());
+        return loaded.get().connecting().newHandler(channel.alloc(), host, address.getPort(), handshakes);
     }
 
     /** Reads the files again if they have changed. Blocks. */

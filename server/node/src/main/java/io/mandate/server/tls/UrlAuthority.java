@@ -15,6 +15,11 @@ public record UrlAuthority(String host, int port) {
     // The letter or underscore keeps a mistyped address such as 10.0.0.256 from passing as a name.
     private static final Pattern NAME_AND_PORT = Pattern.compile("(?=[^:]*[A-Za-z_])(\\w[\\w.-]*)(?::(\\d{1,9}))?");
 
+    /** A host as certificates and SNI name it: without the dot that ends an absolute name (RFC 6066 §3). */
+    public static String withoutRoot(String host) {
+        return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+    }
+
     /** Reads the authority of a URL. */
     public static UrlAuthority of(URI url) {
         if (url.getHost() != null) {

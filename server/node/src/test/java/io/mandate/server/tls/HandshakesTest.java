@@ -160,6 +160,26 @@ class HandshakesTest {
         assertThatThrownBy(() -> shake(node, stranger, host, authority)).isInstanceOf(SSLException.class);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {HOST, HOST + ".", "*.example", "*.example."})
+    void aNameMayBeAbsoluteInTheUrlAndInTheCertificate(String name) throws Exception {
+        GeneralNames names = new GeneralNames(new GeneralName(GeneralName.dNSName, name));
+        CertifiedKey named = signed(
+                builder(AUTHORITY, "CN=node", node, Duration.ofDays(1))
+                        .addExtension(Extension.subjectAlternativeName, false, names),
+                node,
+                authority);
+
+        for (String host : List.of(HOST, HOST + ".")) {
+            shake(node, named, host, authority);
+            assertThat(CertificateNames.isValidFor(named.certificate(), host)).isTrue();
+        }
+        for (String other : List.of("node.other.", "a.node.example.", "example.")) {
+            assertThatThrownBy(() -> shake(node, named, other, authority)).isInstanceOf(SSLException.class);
+            assertThat(CertificateNames.isValidFor(named.certificate(), other)).isFalse();
+        }
+    }
+
     private X509v3CertificateBuilder forHost(String issuer, String subject) throws IOException {
         return builder(issuer, subject, node, Duration.ofDays(1))
                 .addExtension(

@@ -199,6 +199,9 @@ public record Endpoint(String host, int port, boolean encrypted) {
         if (zone >= 0) {
             // A zone has a meaning on this machine only (RFC 6874 §4).
             builder.overrideAuthority("[" + host.substring(0, zone) + "]:" + port);
+        } else if (host.endsWith(".")) {
+            // The dot of an absolute name is for the DNS only: SNI and certificates have none (RFC 6066 §3).
+            builder.overrideAuthority(host.substring(0, host.length() - 1) + ":" + port);
         }
         return encrypted ? builder.useTransportSecurity() : builder.usePlaintext();
     }

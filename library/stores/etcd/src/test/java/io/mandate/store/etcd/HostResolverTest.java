@@ -17,4 +17,16 @@ class HostResolverTest {
             channel.shutdownNow();
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd.test", "stack_etcd.test"})
+    void tlsGetsAnAbsoluteNameWithoutItsDot(String host) {
+        ManagedChannel channel =
+                new Endpoint(host + ".", 2379, true).channelBuilder().build();
+        try {
+            assertThat(channel.authority()).isEqualTo(host + ":2379");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
 }
