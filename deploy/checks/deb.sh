@@ -62,7 +62,7 @@ check_installation() {
 check_failed_starts() {
     local settings=$root/etc/mandate/mandate.yaml
     cp "$settings" "$scratch/settings"
-    echo 'no-such-setting: 1' >"$settings"
+    echo 'data-dri: 1' >"$settings"
     refused "a wrong setting fails the start" failed inside systemctl start mandate
     expect "and it is not tried again" "failed 2" "$(unit ActiveState) $(unit ExecMainStatus)"
 

@@ -7,9 +7,9 @@ import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.tls.KeyFileFaults;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -17,6 +17,9 @@ import picocli.CommandLine.Option;
 /** The settings for tokens, passwords and the audit log. */
 final class AuthFlags {
     private static final List<String> JWT_OPTIONS = List.of("sign-method", "priv-key", "pub-key", "ttl");
+
+    /** No option may be repeated. */
+    private static final String TOKEN = "(simple|jwt)( *, *+([^,=]+)=(?!.*, *\\3=)[^,]*)*";
 
     @Option(
             names = "--auth-token",
@@ -52,22 +55,35 @@ final class AuthFlags {
                         NodeFlags.MEANS_DEFAULT)
                 : (int) bcryptCost;
         Duration ttl = Duration.ofSeconds(ttlSeconds(findings));
-        if (token.equals("simple")) {
-            return new AuthOptions(ttl, null, cost, certificateUsers, auditLog);
-        }
         try {
-            Map<String, String> given = jwtOptions();
-            AuthOptions.Jwt jwt = new AuthOptions.Jwt(
-                    given.getOrDefault("sign-method", ""), path(given.get("priv-key")), path(given.get("pub-key")));
-            return new AuthOptions(
-                    given.containsKey("ttl") ? DurationConverter.parse(given.get("ttl")) : ttl,
-                    jwt,
-                    cost,
-                    certificateUsers,
-                    auditLog);
+            Map<String, String> given = tokenOptions();
+            boolean isJwt = token.startsWith("jwt");
+            given.keySet().stream()
+                    .filter(name -> !isJwt || !JWT_OPTIONS.contains(name))
+                    .forEach(name -> findings.ignored(name + " of --auth-token", "etcd ignores it too", true));
+            return isJwt
+                    ? new AuthOptions(
+                            given.containsKey("ttl") ? jwtTtl(given.get("ttl"), findings) : ttl,
+                            jwt(given),
+                            cost,
+                            certificateUsers,
+                            auditLog)
+                    : new AuthOptions(ttl, null, cost, certificateUsers, auditLog);
         } catch (IllegalArgumentException wrong) {
             throw new SettingException("--auth-token '" + token + "': " + wrong.getMessage());
         }
+    }
+
+    private static AuthOptions.Jwt jwt(Map<String, String> given) {
+        return new AuthOptions.Jwt(
+                given.getOrDefault("sign-method", ""), path(given.get("priv-key")), path(given.get("pub-key")));
+    }
+
+    private static Duration jwtTtl(String text, Findings findings) {
+        Duration ttl = DurationConverter.parse(text);
+        return ttl.compareTo(AuthOptions.TOKEN_TTL_MAX) > 0
+                ? findings.replaced("ttl of --auth-token", text, AuthOptions.TOKEN_TTL_MAX, "it is more than a year")
+                : ttl;
     }
 
     private long ttlSeconds(Findings findings) {
@@ -81,23 +97,28 @@ final class AuthFlags {
                 : Bounds.within("--auth-token-ttl", ttlSeconds, 1, secondsMax);
     }
 
-    /** Whether the keys suit the method shows when the node starts. */
+    /** Of each key alone, and if all can be read, whether they suit the method. */
     Stream<String> faultsOfFiles() {
-        return Stream.of(token.split(" *, *"))
+        List<String> unreadable = Stream.of(token.split(" *, *"))
                 .filter(part -> part.matches("(priv|pub)-key=.+"))
-                .flatMap(part -> KeyFileFaults.ofReading(Path.of(part.split("=", 2)[1])));
+                .flatMap(part -> KeyFileFaults.ofReading(Path.of(part.split("=", 2)[1])))
+                .toList();
+        return unreadable.isEmpty() && token.startsWith("jwt") && token.matches(TOKEN)
+                ? jwt(tokenOptions()).fault().stream()
+                : unreadable.stream();
     }
 
-    private Map<String, String> jwtOptions() {
-        List<String> parts = List.of(token.split(" *, *", -1));
-        Map<String, String> given = new HashMap<>();
-        parts.stream()
+    /** Without those that are empty. */
+    private Map<String, String> tokenOptions() {
+        List<String[]> pairs = Stream.of(token.split(" *, *", -1))
+                .skip(1)
                 .map(part -> part.split("=", 2))
-                .filter(pair -> pair.length == 2 && JWT_OPTIONS.contains(pair[0]))
-                .forEach(pair -> given.put(pair[0], pair[1]));
-        if (!parts.get(0).equals("jwt") || given.size() != parts.size() - 1) {
+                .toList();
+        if (!token.matches(TOKEN)) {
             throw new IllegalArgumentException("write 'simple', or 'jwt' and ',NAME=VALUE' for some of " + JWT_OPTIONS);
         }
+        Map<String, String> given = new TreeMap<>();
+        pairs.stream().filter(pair -> !pair[1].isEmpty()).forEach(pair -> given.put(pair[0], pair[1]));
         return given;
     }
 

@@ -2,17 +2,32 @@ package io.mandate.cli.node;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A flag of etcd 3.5, 3.6 or 3.7 that a node does not serve. It is ignored, or refused if that could weaken safety.
+ * A flag of etcd 3.4 to 3.7 that a node does not serve. It is ignored, or refused if that could weaken safety.
  * docs/server/etcd-flags.md is generated from this table.
  *
  * @param name without hyphens and without the prefix {@code experimental-}
- * @param harmless a regular expression of the values that are ignored; all others are refused
+ * @param harmless the value that is ignored, while all others are refused; empty for none, or {@link #ANY}
+ * @param unless when every value is ignored
  */
-record EtcdFlag(String name, boolean isSwitch, String harmless, String reason) {
-    static final String ANY = "(?s).*";
+record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, String reason) {
+    static final String ANY = "any";
+
+    /** What the other settings must be like for a flag to have no effect in etcd either. */
+    enum Unless {
+        NEVER(""),
+        MEMBERS_KNOWN("initial-cluster or the data directory names the members"),
+        ONLY_TLS("all client URLs have TLS");
+
+        final String text;
+
+        Unless(String text) {
+            this.text = text;
+        }
+    }
 
     /** A switch ends with an exclamation mark here. */
     static final List<EtcdFlag> ALL = Stream.of(
@@ -37,15 +52,18 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, String reason) {
                             "the rules for elections and for changes of members are fixed",
                             "pre-vote! strict-reconfig-check! initial-election-tick-advance! max-learners"),
                     ignored("what etcd's gates switch is either always on or does not exist here", "feature-gates"),
-                    ignored("a cluster is not downgraded through the API", "downgrade-check-time"),
+                    ignored(
+                            "a cluster is not downgraded through the API",
+                            "downgrade-check-time next-cluster-version-compatible!"),
                     ignored(
                             "the limits and timeouts of connections are fixed",
                             "grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout"
                                     + " max-concurrent-streams raft-read-timeout raft-write-timeout"
-                                    + " socket-reuse-address! socket-reuse-port!"),
+                                    + " socket-reuse-address! socket-reuse-port! grpc-additional-server-options"),
                     ignored(
                             "a node logs to standard error only",
-                            "logger log-outputs enable-log-rotation! log-rotation-config-json"),
+                            "logger log-output log-outputs enable-log-rotation! log-rotation-config-json"),
+                    ignored("log-level sets the one level of a node's log", "debug! log-package-levels"),
                     ignored(
                             "a node always has the same metrics, and neither traces nor profiles requests",
                             "metrics enable-pprof! warning-apply-duration warning-unary-request-duration"
@@ -57,7 +75,7 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, String reason) {
                             "it belongs to the proxy or to discovery, which a node does not have",
                             "proxy-dial-timeout proxy-failure-wait proxy-read-timeout proxy-refresh-interval"
                                     + " proxy-write-timeout discovery-fallback discovery-proxy discovery-srv-name"
-                                    + " discovery-cacert discovery-cert discovery-key discovery-user"
+                                    + " discovery-cacert discovery-cert discovery-key discovery-user discovery-client"
                                     + " discovery-password discovery-dial-timeout discovery-request-timeout"
                                     + " discovery-keepalive-time discovery-keepalive-timeout"
                                     + " discovery-insecure-transport! discovery-insecure-skip-tls-verify!"),
@@ -67,36 +85,39 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, String reason) {
                     ignored("a node chooses the validity of its self-signed certificate", "self-signed-cert-validity"),
                     ignored(
                             "a member's certificate must always be valid for the host in its peer URL",
-                            "peer-skip-client-san-verification!"),
+                            "peer-skip-client-san-verification! skip-client-san-verification!"),
                     ignored(
                             "etcd ignores it too",
                             "cluster-active-size cluster-remove-delay cluster-sync-interval config force"
                                     + " max-result-buffer max-retry-attempts peer-heartbeat-interval"
-                                    + " peer-election-timeout retry-interval snapshot v vv"),
+                                    + " peer-election-timeout retry-interval snapshot v vv test.coverprofile test.outputdir"),
                     refused(
                             "",
+                            Unless.MEMBERS_KNOWN,
                             "a node does not discover its cluster, and would serve alone: list the members in"
                                     + " initial-cluster",
                             "discovery discovery-srv discovery-token discovery-endpoints"),
-                    refused("off", "a node is no proxy, and would begin a store of its own", "proxy"),
+                    refused("off", Unless.NEVER, "a node is no proxy, and would begin a store of its own", "proxy"),
                     refused(
-                            "\\*",
+                            "*",
+                            Unless.ONLY_TLS,
                             "a node does not check the Host header: use TLS with trusted-ca-file, or set cors",
                             "host-whitelist"),
                     refused(
                             "true",
+                            Unless.NEVER,
                             "the JSON gateway is always served: remove the setting, and limit browsers with cors",
                             "enable-grpc-gateway!"))
             .flatMap(List::stream)
             .toList();
 
     private static List<EtcdFlag> ignored(String reason, String names) {
-        return refused(ANY, reason, names);
+        return refused(ANY, Unless.NEVER, reason, names);
     }
 
-    private static List<EtcdFlag> refused(String harmless, String reason, String names) {
+    private static List<EtcdFlag> refused(String harmless, Unless unless, String reason, String names) {
         return Stream.of(names.split(" "))
-                .map(name -> new EtcdFlag(name.replace("!", ""), name.endsWith("!"), harmless, reason))
+                .map(name -> new EtcdFlag(name.replace("!", ""), name.endsWith("!"), harmless, unless, reason))
                 .toList();
     }
 
@@ -104,10 +125,19 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, String reason) {
         return ALL.stream().filter(flag -> flag.name.equals(name)).findFirst();
     }
 
+    /** Whether the value does not matter, so that it need not be understood. */
+    static boolean isAlwaysIgnored(String name) {
+        return named(name).filter(flag -> flag.harmless.equals(ANY)).isPresent();
+    }
+
     /** Notes that the setting has no effect, or that it is refused. */
-    void judge(Setting setting, Findings findings) {
-        if (setting.value().matches(harmless)) {
-            findings.ignored(setting.origin(), harmless.equals(ANY) ? reason : "a node always works so", false);
+    void judge(Setting setting, Predicate<Unless> holds, Findings findings) {
+        if (harmless.equals(ANY)) {
+            findings.ignored(setting.origin(), reason, false);
+        } else if (setting.items().contains(harmless)) {
+            findings.ignored(setting.origin(), "a node always works so", false);
+        } else if (holds.test(unless)) {
+            findings.ignored(setting.origin(), unless.text, false);
         } else {
             findings.fault(setting.origin() + " is refused, because " + reason);
         }

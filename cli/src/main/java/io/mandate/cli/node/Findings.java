@@ -3,6 +3,7 @@ package io.mandate.cli.node;
 import io.mandate.cli.exit.SettingException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -34,6 +35,10 @@ final class Findings {
         return !faults.isEmpty();
     }
 
+    int faultCount() {
+        return faults.size();
+    }
+
     List<Ignored> ignored() {
         return List.copyOf(ignored);
     }
@@ -46,6 +51,11 @@ final class Findings {
             fault(String.valueOf(wrong.getMessage()));
             return null;
         }
+    }
+
+    /** As {@link #attempt}, with a result by which the next steps can go on after a fault. */
+    <T> T attemptOr(T substitute, Supplier<T> step) {
+        return Objects.requireNonNullElse(attempt(step::get), substitute);
     }
 
     /** Throws one exception with all faults, if there are any. */

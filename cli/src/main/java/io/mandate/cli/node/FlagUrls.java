@@ -1,6 +1,7 @@
 package io.mandate.cli.node;
 
 import io.mandate.cli.exit.SettingException;
+import io.mandate.server.tls.UrlAuthority;
 import io.mandate.store.etcd.Endpoint;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -34,15 +35,22 @@ final class FlagUrls {
         return url.matches("unixs?://.+");
     }
 
-    static URI onlyOne(String flag, List<String> values) {
-        List<URI> urls = of(flag, values);
-        if (urls.size() != 1) {
-            throw new SettingException(flag + " has " + urls.size() + " URLs: Mandate takes one peer URL per node");
-        }
-        if (isUnix(urls.get(0).toString())) {
+    static boolean isEncrypted(URI url) {
+        return url.getScheme().endsWith("s");
+    }
+
+    /** Whether only this machine can reach it. Nothing is looked up. */
+    static boolean isLocal(URI url) {
+        return isUnix(url.toString()) || UrlAuthority.of(url).host().matches("localhost\\.?|127(\\.\\d+){3}|\\[::1]");
+    }
+
+    /** Those of a flag's URLs that members can use; at least one. */
+    static List<URI> forPeers(String flag, List<URI> urls) {
+        List<URI> network = urls.stream().filter(url -> !isUnix(url.toString())).toList();
+        if (network.isEmpty()) {
             throw new SettingException(flag + " names a Unix socket, but members speak TCP: write http://host:port");
         }
-        return urls.get(0);
+        return network;
     }
 
     /** As {@link #of}, with a port that is free now in the place of port 0. Empty for no values. */

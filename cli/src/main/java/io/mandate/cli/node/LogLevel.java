@@ -31,7 +31,7 @@ final class LogLevel {
     }
 
     Level level() {
-        String word = level.toLowerCase(Locale.ROOT);
+        String word = level.toLowerCase(Locale.ROOT).replace("warning", "warn");
         if (ABOVE_ERROR.contains(word)) {
             return Level.ERROR;
         }

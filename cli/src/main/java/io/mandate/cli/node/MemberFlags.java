@@ -6,6 +6,7 @@ import io.mandate.server.NodeOptions;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ public final class MemberFlags {
     String initialClusterToken = NodeFlags.DEFAULTS.clusterToken();
 
     public Path dataDirectory() {
-        Path directory = dataDirectory == null ? Path.of(name + ".mandate") : dataDirectory;
+        Path directory = namedDirectory();
         if (!directory.toString().isBlank() && !Files.isDirectory(directory)) {
             requireMeant(directory);
         }
@@ -79,29 +80,68 @@ public final class MemberFlags {
 
     /** The token only matters while the data directory is empty, so a restart need not repeat it. */
     void useStoredToken() {
-        InitialCluster.storedToken(dataDirectory == null ? Path.of(name + ".mandate") : dataDirectory, name)
-                .ifPresent(token -> initialClusterToken = token);
+        InitialCluster.storedToken(namedDirectory(), name).ifPresent(token -> initialClusterToken = token);
     }
 
     /** The cluster that the flags name; {@code listenPeerUrl} is null for a member that is not started now. */
     public InitialCluster toCluster(@Nullable URI listenPeerUrl) {
         requireName();
-        URI advertised = initialAdvertisePeerUrls == null
-                ? listenPeerUrl
-                : FlagUrls.onlyOne("--initial-advertise-peer-urls", initialAdvertisePeerUrls);
-        Map<String, URI> cluster = initialCluster == null
-                ? Map.of(name, advertised == null ? NodeFlags.DEFAULTS.listenPeerUrl() : advertised)
-                : parseCluster(initialCluster);
+        List<URI> advertised = advertised();
+        Map<String, URI> cluster = new LinkedHashMap<>();
+        if (initialCluster != null) {
+            parseCluster(initialCluster).forEach((node, urls) -> cluster.put(node, PeerUrls.preferred(urls)));
+        } else if (advertised.isEmpty()) {
+            cluster.put(name, listenPeerUrl == null ? NodeFlags.DEFAULTS.listenPeerUrl() : listenPeerUrl);
+        } else {
+            cluster.put(name, PeerUrls.preferred(advertised));
+        }
         URI ownUrl = cluster.get(name);
-        if (ownUrl != null && advertised != null && !ownUrl.equals(advertised)) {
+        if (ownUrl != null && !isOwn(ownUrl, advertised, listenPeerUrl)) {
             throw new SettingException("--initial-cluster has " + name + "=" + ownUrl
-                    + " but --initial-advertise-peer-urls is " + advertised + ": they must be equal");
+                    + " but --initial-advertise-peer-urls is "
+                    + (advertised.isEmpty() ? listenPeerUrl : PeerUrls.preferred(advertised)) + ": they must be equal");
         }
         try {
             return new InitialCluster(name, cluster, initialClusterToken);
         } catch (IllegalArgumentException wrong) {
             throw new SettingException(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    /** Without a flag for it, etcd advertises its default URL, wherever it listens. */
+    private static boolean isOwn(URI listed, List<URI> advertised, @Nullable URI listen) {
+        if (!advertised.isEmpty()) {
+            return advertised.contains(listed) || advertised.stream().anyMatch(url -> PeerUrls.areSame(url, listed));
+        }
+        return listen == null || listed.equals(NodeFlags.DEFAULTS.listenPeerUrl()) || PeerUrls.covers(listen, listed);
+    }
+
+    private List<URI> advertised() {
+        String flag = "--initial-advertise-peer-urls";
+        return initialAdvertisePeerUrls == null
+                ? List.of()
+                : FlagUrls.forPeers(flag, FlagUrls.of(flag, initialAdvertisePeerUrls));
+    }
+
+    /** Whether the members follow from the flags or from the data directory. */
+    boolean knowsMembers() {
+        return initialCluster != null || InitialCluster.hasBegunIn(namedDirectory());
+    }
+
+    private Path namedDirectory() {
+        return dataDirectory == null ? Path.of(name + ".mandate") : dataDirectory;
+    }
+
+    /** For flags that {@link #toCluster} has taken. */
+    void noteFurtherUrls(Findings findings) {
+        Map<String, List<URI>> members =
+                initialCluster == null ? Map.of(name, advertised()) : parseCluster(initialCluster);
+        members.forEach((node, urls) -> {
+            if (urls.size() > 1) {
+                findings.ignored(
+                        "each peer URL of " + node + " but " + PeerUrls.preferred(urls), "a member has one", true);
+            }
+        });
     }
 
     /** Other nodes list this one as {@code NAME=URL}, between commas. */
@@ -112,8 +152,8 @@ public final class MemberFlags {
         }
     }
 
-    private static Map<String, URI> parseCluster(List<String> entries) {
-        Map<String, URI> cluster = new LinkedHashMap<>();
+    private static Map<String, List<URI>> parseCluster(List<String> entries) {
+        Map<String, List<URI>> cluster = new LinkedHashMap<>();
         for (String entry : entries) {
             if (entry.isBlank()) {
                 continue;
@@ -124,13 +164,10 @@ public final class MemberFlags {
                 throw new SettingException("--initial-cluster entry '" + entry
                         + "' is not of the form name=url; for instance n1=http://10.0.0.1:2380");
             }
-            URI earlier =
-                    cluster.put(node, FlagUrls.onlyOne("--initial-cluster", List.of(entry.substring(equals + 1))));
-            if (earlier != null) {
-                throw new SettingException(
-                        "--initial-cluster names '" + node + "' twice: Mandate takes one peer URL per node");
-            }
+            cluster.computeIfAbsent(node, first -> new ArrayList<>())
+                    .addAll(FlagUrls.of("--initial-cluster", List.of(entry.substring(equals + 1))));
         }
+        cluster.replaceAll((node, urls) -> FlagUrls.forPeers("--initial-cluster", urls));
         return cluster;
     }
 }

@@ -13,6 +13,7 @@ import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.memory.Share;
 import io.mandate.server.raft.RaftSettings;
+import io.mandate.server.tls.TlsOptions;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -211,34 +213,90 @@ final class NodeFlags {
         Path dataDirectory = findings.attempt(member::dataDirectory);
         NodeOptions.Builder builder =
                 NodeOptions.builder(member.name, dataDirectory == null ? DEFAULTS.dataDirectory() : dataDirectory);
+        UnaryOperator<NodeOptions.Builder> clientPort = clientPort(findings);
+        UnaryOperator<NodeOptions.Builder> peerPort = peerPort(listenPeerUrl, cluster, findings);
         List<Supplier<NodeOptions.Builder>> parts = List.of(
-                () -> withClientUrls(builder),
-                () -> builder.listenMetricsUrls(FlagUrls.toListenOn("--listen-metrics-urls", listenMetricsUrls)),
                 () -> builder.joinExisting(
                         oneOf("--initial-cluster-state", initialClusterState, "new", "existing") == 1),
                 () -> builder.givenUpMembers(
                         givenUpMembers.stream().map(NodeFlags::memberId).collect(Collectors.toSet())),
                 () -> builder.raft(raft(findings)),
-                () -> builder.api(new EtcdApiOptions(quotaBytes(findings), (int)
-                        Bounds.within("--max-txn-ops", transactionOperationsMax, 1, Integer.MAX_VALUE))),
+                () -> builder.api(new EtcdApiOptions(
+                        findings.attemptOr(DEFAULTS.api().quotaBytes(), () -> quotaBytes(findings)),
+                        (int) Bounds.within("--max-txn-ops", transactionOperationsMax, 1, Integer.MAX_VALUE))),
                 () -> builder.watches(DEFAULTS.watches().withProgressInterval(progressInterval(findings))),
-                () -> builder.autoCompaction(autoCompaction()),
-                () -> builder.clientTls(tls.forClients()),
-                () -> builder.peerTls(tls.forPeers()),
+                () -> builder.autoCompaction(autoCompaction(findings)),
                 () -> builder.auth(auth.toOptions(tls.certificateUsers, findings)),
                 () -> builder.backups(backup.toSchedule()));
         tls.noteUnused(findings);
-        long wrongParts =
-                parts.stream().filter(part -> findings.attempt(part) == null).count();
-        if (wrongParts > 0 || listenPeerUrl == null || cluster == null || dataDirectory == null) {
-            return null;
-        }
-        return findings.attempt(builder.listenPeerUrl(listenPeerUrl)
-                .initialCluster(cluster.peerUrls())
-                .initialClusterWait(initialClusterWait)
-                .clusterToken(cluster.token())
+        parts.forEach(part -> findings.attemptOr(builder, part));
+        builder.initialClusterWait(initialClusterWait)
                 .corsOrigins(Set.copyOf(corsOrigins))
-                .forceNewCluster(forceNewCluster)::build);
+                .forceNewCluster(forceNewCluster);
+        NodeOptions options = findings.attempt(peerPort.apply(clientPort.apply(builder))::build);
+        return findings.hasFault() ? null : options;
+    }
+
+    /** Sets the URLs and TLS for clients; nothing if they have a fault. */
+    private UnaryOperator<NodeOptions.Builder> clientPort(Findings findings) {
+        int faults = findings.faultCount();
+        List<URI> urls = toListenOn("--listen-client-urls", listenClientUrls, findings);
+        List<URI> further = toListenOn("--listen-client-http-urls", listenClientHttpUrls, findings);
+        List<URI> metrics = toListenOn("--listen-metrics-urls", listenMetricsUrls, findings);
+        List<URI> all =
+                Stream.concat(urls.stream(), further.stream()).distinct().toList();
+        TlsOptions security = findings.attempt(() -> tls.forClients(all, findings));
+        boolean isSound = findings.faultCount() == faults;
+        List<String> given = advertiseClientUrls;
+        List<URI> advertised =
+                given == null ? urls : findings.attemptOr(urls, () -> FlagUrls.of("--advertise-client-urls", given));
+        UnaryOperator<NodeOptions.Builder> port = builder -> builder.listenClientUrls(all)
+                .advertiseClientUrls(advertised)
+                .listenMetricsUrls(metrics)
+                .clientTls(security);
+        return isSound ? checkedAlone(port, findings) : UnaryOperator.identity();
+    }
+
+    private static List<URI> toListenOn(String flag, List<String> values, Findings findings) {
+        return findings.attemptOr(List.of(), () -> FlagUrls.toListenOn(flag, values));
+    }
+
+    /** Sets the cluster, and the URL and TLS for members; nothing if they have a fault. */
+    private UnaryOperator<NodeOptions.Builder> peerPort(
+            @Nullable URI listen, @Nullable InitialCluster cluster, Findings findings) {
+        int faults = findings.faultCount();
+        TlsOptions security = findings.attempt(() -> tls.forPeers(listen, findings));
+        if (listen == null || findings.faultCount() > faults) {
+            return UnaryOperator.identity();
+        }
+        UnaryOperator<NodeOptions.Builder> port =
+                builder -> builder.listenPeerUrl(listen).peerTls(security);
+        if (cluster == null) {
+            return checkedAlone(port, findings);
+        }
+        member.noteFurtherUrls(findings);
+        return checkedAlone(
+                builder ->
+                        port.apply(builder).initialCluster(cluster.peerUrls()).clusterToken(cluster.token()),
+                findings);
+    }
+
+    /** {@link NodeOptions} tells only its first fault, so each port is tried with defaults for all else. */
+    private UnaryOperator<NodeOptions.Builder> checkedAlone(
+            UnaryOperator<NodeOptions.Builder> port, Findings findings) {
+        return findings.attempt(port.apply(NodeOptions.builder(member.name, DEFAULTS.dataDirectory()))::build) == null
+                ? UnaryOperator.identity()
+                : port;
+    }
+
+    boolean holds(EtcdFlag.Unless condition) {
+        return switch (condition) {
+            case NEVER -> false;
+            case MEMBERS_KNOWN -> member.knowsMembers();
+            case ONLY_TLS ->
+                Stream.concat(listenClientUrls.stream(), listenClientHttpUrls.stream())
+                        .allMatch(url -> url.matches("(?i)(https|unixs)://.*"));
+        };
     }
 
     private static long memberId(String text) {
@@ -259,68 +317,64 @@ final class NodeFlags {
                 .toList();
     }
 
-    private NodeOptions.Builder withClientUrls(NodeOptions.Builder builder) {
-        List<URI> urls = FlagUrls.toListenOn("--listen-client-urls", listenClientUrls);
-        List<URI> further = FlagUrls.toListenOn("--listen-client-http-urls", listenClientHttpUrls);
-        return builder.listenClientUrls(Stream.concat(urls.stream(), further.stream())
-                        .distinct()
-                        .toList())
-                .advertiseClientUrls(
-                        advertiseClientUrls == null
-                                ? urls
-                                : FlagUrls.of("--advertise-client-urls", advertiseClientUrls));
-    }
-
     /** Members connect to the advertised URL only, so a node needs no other. */
     private URI listenPeerUrl(Findings findings) {
-        List<URI> urls = FlagUrls.toListenOn("--listen-peer-urls", listenPeerUrls);
-        if (urls.size() == 1) {
+        String flag = "--listen-peer-urls";
+        List<URI> given = FlagUrls.toListenOn(flag, listenPeerUrls);
+        List<URI> urls = FlagUrls.forPeers(flag, given);
+        if (given.size() == 1) {
             return urls.get(0);
         }
         URI advertised = requireNonNull(member.toCluster(null).peerUrls().get(member.name));
-        if (!urls.contains(advertised)) {
-            throw new SettingException("--listen-peer-urls has " + urls.size() + " URLs, and none is the advertised "
-                    + advertised + ": keep the one at which the other members reach this node");
-        }
-        findings.ignored("each --listen-peer-urls but " + advertised, "members connect to that URL only", false);
-        return advertised;
+        boolean isAdvertised = member.initialCluster != null || member.initialAdvertisePeerUrls != null;
+        URI used = isAdvertised || urls.contains(advertised)
+                ? PeerUrls.reached(urls, advertised)
+                : PeerUrls.preferred(urls);
+        findings.ignored("each " + flag + " but " + used, "members connect to that URL only", false);
+        return used;
     }
 
     private RaftSettings raft(Findings findings) {
-        int groupCount = (int) Bounds.within("--groups", groups, 1, RaftSettings.GROUPS_MAX);
+        RaftSettings usual = DEFAULTS.raft();
+        long groupCount = findings.attemptOr(1L, () -> Bounds.within("--groups", groups, 1, RaftSettings.GROUPS_MAX));
+        long commands = snapshotCount == 0
+                ? findings.replaced("--snapshot-count", 0, usual.snapshotCount(), MEANS_DEFAULT)
+                : findings.attemptOr(1L, () -> Bounds.atLeast("--snapshot-count", snapshotCount, 1));
+        long requestBytes = requestBytesMax > RaftSettings.REQUEST_BYTES_LIMIT
+                ? findings.replaced(
+                        "--max-request-bytes",
+                        requestBytesMax,
+                        (long) RaftSettings.REQUEST_BYTES_LIMIT,
+                        "no message between nodes is that large")
+                : findings.attemptOr(
+                        (long) usual.requestBytesMax(),
+                        () -> Bounds.within(
+                                "--max-request-bytes",
+                                requestBytesMax,
+                                RaftSettings.REQUEST_BYTES_LEAST,
+                                RaftSettings.REQUEST_BYTES_LIMIT));
+        return new RaftSettings(
+                (int) groupCount, heartbeatMillis(findings), electionTimeoutMillis, commands, (int) requestBytes);
+    }
+
+    private long heartbeatMillis(Findings findings) {
+        long least = RaftSettings.HEARTBEAT_MILLIS_MIN;
         Bounds.within(
                 "--election-timeout",
                 electionTimeoutMillis,
-                RaftSettings.HEARTBEATS_MIN * RaftSettings.HEARTBEAT_MILLIS_MIN,
+                RaftSettings.HEARTBEATS_MIN * least,
                 RaftSettings.ELECTION_TIMEOUT_MILLIS_MAX);
         long heartbeat =
                 heartbeatMillis == null ? RaftSettings.defaultHeartbeatMillis(electionTimeoutMillis) : heartbeatMillis;
         long heartbeatMax = electionTimeoutMillis / RaftSettings.HEARTBEATS_MIN;
-        if (heartbeat < RaftSettings.HEARTBEAT_MILLIS_MIN || heartbeat > heartbeatMax) {
-            throw new SettingException("--heartbeat-interval " + heartbeat + " must be "
-                    + RaftSettings.HEARTBEAT_MILLIS_MIN + " to " + heartbeatMax + ", because --election-timeout "
-                    + electionTimeoutMillis + " must be at least " + RaftSettings.HEARTBEATS_MIN
-                    + " heartbeat intervals");
+        if (heartbeat < 1 || heartbeat > heartbeatMax) {
+            throw new SettingException("--heartbeat-interval " + heartbeat + " must be " + least + " to " + heartbeatMax
+                    + ", because --election-timeout " + electionTimeoutMillis + " must be at least "
+                    + RaftSettings.HEARTBEATS_MIN + " heartbeat intervals");
         }
-        return new RaftSettings(
-                groupCount,
-                heartbeat,
-                electionTimeoutMillis,
-                snapshotCount == 0
-                        ? findings.replaced(
-                                "--snapshot-count", 0, DEFAULTS.raft().snapshotCount(), MEANS_DEFAULT)
-                        : Bounds.atLeast("--snapshot-count", snapshotCount, 1),
-                (int) Bounds.within(
-                        "--max-request-bytes",
-                        requestBytesMax > RaftSettings.REQUEST_BYTES_LIMIT
-                                ? findings.replaced(
-                                        "--max-request-bytes",
-                                        requestBytesMax,
-                                        RaftSettings.REQUEST_BYTES_LIMIT,
-                                        "no message between nodes is that large")
-                                : requestBytesMax,
-                        RaftSettings.REQUEST_BYTES_LEAST,
-                        RaftSettings.REQUEST_BYTES_LIMIT));
+        return heartbeat < least
+                ? findings.replaced("--heartbeat-interval", heartbeat, least, "it is below the minimum")
+                : heartbeat;
     }
 
     private Duration progressInterval(Findings findings) {
@@ -368,14 +422,10 @@ final class NodeFlags {
         return Math.min(fittingBytes, wantedBytes == 0 ? DEFAULTS.api().quotaBytes() : wantedBytes);
     }
 
-    private AutoCompaction autoCompaction() {
+    private AutoCompaction autoCompaction(Findings findings) {
         boolean byRevision = oneOf("--auto-compaction-mode", autoCompactionMode, "periodic", "revision") == 1;
         boolean bareNumber = autoCompactionRetention.matches("\\d{1,12}");
-        if (byRevision) {
-            if (!bareNumber) {
-                throw new SettingException("--auto-compaction-retention '" + autoCompactionRetention
-                        + "' must be a number of revisions with --auto-compaction-mode revision");
-            }
+        if (byRevision && bareNumber) {
             long revisions = Long.parseLong(autoCompactionRetention);
             return revisions == 0 ? AutoCompaction.OFF : new AutoCompaction.ByRevision(revisions);
         }
@@ -384,6 +434,14 @@ final class NodeFlags {
             retention = DurationConverter.parse(bareNumber ? autoCompactionRetention + "h" : autoCompactionRetention);
         } catch (IllegalArgumentException unreadable) {
             throw new SettingException("--auto-compaction-retention: " + unreadable.getMessage());
+        }
+        if (byRevision) {
+            // etcd keeps a revision for each nanosecond of it.
+            findings.ignored(
+                    "--auto-compaction-retention " + autoCompactionRetention,
+                    "--auto-compaction-mode revision takes a number of revisions, so all history is kept",
+                    true);
+            return AutoCompaction.OFF;
         }
         return retention.isZero() ? AutoCompaction.OFF : new AutoCompaction.Periodic(retention);
     }

@@ -134,6 +134,7 @@ public final class ServerCommand implements Callable<Integer> {
             Logging.asJson();
         }
         Findings findings = sources.findings();
+        sources.judgeUnserved(flags::holds);
         findings.attempt(logLevel::level);
         findings.attempt(() -> NodeFlags.oneOf("--log-format", logFormat, "console", "json"));
         if (!sources.has("initial-cluster-token")) {

@@ -59,6 +59,15 @@ final class SettingNames {
         return Optional.of(List.of(long.class, Long.class).contains(option.type()) ? Shape.NUMBER : Shape.TEXT);
     }
 
+    /** Whether a name is, or is nearly, that of a setting which is served or may be refused. */
+    boolean isNearOneThatMatters(String name) {
+        List<String> known = Stream.concat(
+                        served.keySet().stream(), EtcdFlag.ALL.stream().map(EtcdFlag::name))
+                .filter(other -> !EtcdFlag.isAlwaysIgnored(other))
+                .toList();
+        return !Spelling.hint(Setting.withoutDefault(name), known).isEmpty();
+    }
+
     /** As {@code "; did you mean '--name'?"} for the prefix {@code "--"}, or empty. */
     String hint(String name, String prefix) {
         return Spelling.hint(

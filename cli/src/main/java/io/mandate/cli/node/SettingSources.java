@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -32,6 +33,7 @@ final class SettingSources {
     private final SettingNames names;
     private final Findings findings = new Findings();
     private final Map<String, Setting> settings = new LinkedHashMap<>();
+    private final List<Setting> unserved = new ArrayList<>();
 
     private SettingSources(CommandLine command) {
         this.command = command;
@@ -62,6 +64,7 @@ final class SettingSources {
         all.sort(Comparator.comparing(Setting::source));
         all.forEach(setting -> settings.merge(setting.name(), setting, this::later));
         defaults.fillIn(settings);
+        SettingVariables.removeThoseOfScripts(settings, findings);
     }
 
     private boolean isUnset(Setting setting) {
@@ -96,7 +99,7 @@ final class SettingSources {
         for (Setting given : settings.values()) {
             normalized(given)
                     .ifPresent(setting -> names.flagOf(setting.name())
-                            .ifPresentOrElse(flag -> values.put(flag, setting.value()), () -> judgeUnserved(setting)));
+                            .ifPresentOrElse(flag -> values.put(flag, setting.value()), () -> unserved.add(setting)));
         }
         command.setAllowOptionsAsOptionParameters(true).setUnmatchedOptionsAllowedAsOptionParameters(true);
         // picocli ends at the first value that it cannot convert. The others are tried again without that one.
@@ -116,11 +119,15 @@ final class SettingSources {
         }
     }
 
-    private void judgeUnserved(Setting setting) {
-        EtcdFlag.named(setting.name()).orElseThrow().judge(setting, findings);
+    /** Adds the flags of etcd that a node does not serve to the findings. */
+    void judgeUnserved(Predicate<EtcdFlag.Unless> holds) {
+        unserved.forEach(setting -> EtcdFlag.named(setting.name()).orElseThrow().judge(setting, holds, findings));
     }
 
     private Optional<Setting> normalized(Setting setting) {
+        if (EtcdFlag.isAlwaysIgnored(setting.name())) {
+            return Optional.of(setting);
+        }
         return switch (shapeOf(setting)) {
             case TEXT -> Optional.of(setting);
             case NUMBER -> Optional.of(setting.with(setting.value().strip()));

@@ -1,5 +1,6 @@
 package io.mandate.cli.node;
 
+import io.mandate.cli.arguments.DurationConverter;
 import io.mandate.cli.connect.SecurityOptions;
 import io.mandate.cli.environment.Variables;
 import io.mandate.cli.node.Setting.Source;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The settings of the environment: {@code MANDATE_DATA_DIR} or {@code ETCD_DATA_DIR} for {@code --data-dir}. */
 final class SettingVariables {
@@ -61,5 +63,36 @@ final class SettingVariables {
             }
         });
         return settings;
+    }
+
+    /**
+     * Scripts around etcd have variables such as {@code ETCD_SNAPSHOT_DIR}, which etcd ignores. Those with the name of
+     * one of Mandate's own flags count only if they make sense as that flag.
+     */
+    static void removeThoseOfScripts(Map<String, Setting> settings, Findings findings) {
+        List<String> foreign = new ArrayList<>();
+        if (!settings.containsKey("snapshot-dir") || !isDuration(settings.get("snapshot-schedule"))) {
+            foreign.addAll(List.of("snapshot-dir", "snapshot-keep", "snapshot-schedule"));
+        }
+        if (!isDuration(settings.get("initial-cluster-wait"))) {
+            foreign.add("initial-cluster-wait");
+        }
+        if (settings.containsKey("groups") && !settings.get("groups").value().matches("(?s).*\\d.*")) {
+            foreign.add("groups");
+        }
+        for (String name : foreign) {
+            Setting setting = settings.get(name);
+            if (setting != null && setting.source() == Source.ETCD_VARIABLE) {
+                settings.remove(name);
+                findings.ignored(
+                        setting.origin(),
+                        "it is not a setting of etcd, and no complete one of Mandate (--" + name + ")",
+                        true);
+            }
+        }
+    }
+
+    private static boolean isDuration(@Nullable Setting setting) {
+        return setting != null && new Findings().attempt(() -> DurationConverter.parse(setting.value())) != null;
     }
 }

@@ -7,8 +7,9 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -28,6 +29,9 @@ import org.yaml.snakeyaml.nodes.Tag;
 final class SettingsFile {
     static final int BYTES_MAX = 1 << 20;
 
+    /** Of the sections in an unknown one; by aliases, a section can contain itself. */
+    private static final int LEVELS_MAX = 3;
+
     /** In the indentation or around the colon, where text that is copied from a web page has them. */
     private static final Pattern OTHER_BLANK = Pattern.compile("(?m)^ *(?:[\\w-]+:? *)?\u00A0");
 
@@ -36,11 +40,12 @@ final class SettingsFile {
             "client-transport-security", "",
             "peer-transport-security", "peer-",
             "socket-options", "socket-",
-            "discovery-config", "");
+            "discovery-config", "discovery-");
 
     /** Settings of those sections whose flags have other names. */
     private static final Map<String, String> RENAMED = Map.of(
             "allowed-hostname", "client-cert-allowed-hostname",
+            "allowed-cn", "client-cert-allowed-cn",
             "crl-file", "client-crl-file",
             "peer-allowed-cn", "peer-cert-allowed-cn",
             "peer-allowed-hostname", "peer-cert-allowed-hostname");
@@ -48,12 +53,19 @@ final class SettingsFile {
     /** etcd's file has it in nanoseconds, and at least 100 ms. A smaller number means seconds, as elsewhere. */
     private static final String IN_NANOSECONDS = "watch-progress-notify-interval";
 
+    /** A key with one of these words may have been meant to protect the node, or to say where its data are. */
+    private static final Pattern WEIGHTY =
+            Pattern.compile("cert|key|tls|ssl|auth|crl|secur|allow|trust|(^|-)ca(-|$)|^data|^storage");
+
+    /** A tilde is YAML's null, but here it may have been meant as the home directory. */
+    private static final List<String> DIRECTORIES = List.of("data-dir", "default-data-dir", "snapshot-dir");
+
     private final Path file;
     private final TextFile content;
     private final SettingNames names;
     private final Findings findings;
     private final Yaml yaml = new Yaml(new SafeConstructor(new LoaderOptions()));
-    private final Map<String, Integer> lines = new HashMap<>();
+    private final Map<String, NodeTuple> entries = new LinkedHashMap<>();
     private final List<Setting> settings = new ArrayList<>();
 
     private SettingsFile(Path file, SettingNames names, Findings findings) {
@@ -90,7 +102,12 @@ final class SettingsFile {
                         + " after each colon: see line " + lineOf(document));
             }
         }
-        if (lines.isEmpty()) {
+        entries.forEach((key, entry) -> {
+            if (names.shapeOf(SettingNames.canonical(key)).isEmpty()) {
+                judgeUnknown(key, entry);
+            }
+        });
+        if (entries.isEmpty()) {
             findings.ignored("--config-file " + file, "it has no settings", true);
         }
         return settings;
@@ -103,7 +120,8 @@ final class SettingsFile {
             add(key, entry);
         } else if (entry.getValueNode() instanceof MappingNode section) {
             for (NodeTuple inner : section.getValue()) {
-                add(RENAMED.getOrDefault(prefix + keyOf(inner), prefix + keyOf(inner)), inner);
+                String flag = keyOf(inner).startsWith(prefix) ? keyOf(inner) : prefix + keyOf(inner);
+                add(RENAMED.getOrDefault(flag, flag), inner);
             }
         } else if (!entry.getValueNode().getTag().equals(Tag.NULL)) {
             findings.fault("'" + key + "' in " + file + " is a section: indent its settings in the lines below it");
@@ -111,31 +129,73 @@ final class SettingsFile {
     }
 
     private static String keyOf(NodeTuple entry) {
-        return entry.getKeyNode() instanceof ScalarNode key ? key.getValue() : "?";
+        return entry.getKeyNode() instanceof ScalarNode key ? key.getValue().toLowerCase(Locale.ROOT) : "?";
     }
 
     private static int lineOf(Node node) {
         return node.getStartMark().getLine() + 1;
     }
 
+    private String originOf(NodeTuple entry) {
+        return "'" + keyOf(entry) + "' in " + file + ", line " + lineOf(entry.getKeyNode());
+    }
+
     private void add(String key, NodeTuple entry) {
         String name = SettingNames.canonical(key);
-        int line = lineOf(entry.getKeyNode());
-        String origin = "'" + keyOf(entry) + "' in " + file + ", line " + line;
+        String origin = originOf(entry);
         Optional<Shape> shape = names.shapeOf(name);
-        Integer earlier = lines.put(key, line);
+        NodeTuple earlier = entries.put(key, entry);
         if (shape.isEmpty()) {
-            findings.fault(origin + ", is not a setting of Mandate" + names.hint(name, ""));
-        } else if (earlier != null) {
-            findings.fault(origin + ", is also set in line " + earlier + ": remove one of them");
-        } else {
-            try {
-                valueOf(name, entry.getValueNode(), shape.get())
-                        .ifPresent(value -> settings.add(new Setting(name, value, Setting.Source.FILE, origin)));
-            } catch (IllegalArgumentException wrong) {
-                findings.fault(origin + ", " + wrong.getMessage());
-            }
+            return;
         }
+        if (EtcdFlag.isAlwaysIgnored(name)) {
+            if (!entry.getValueNode().getTag().equals(Tag.NULL)) {
+                settings.add(new Setting(name, EtcdFlag.ANY, Setting.Source.FILE, origin));
+            }
+            return;
+        }
+        try {
+            Optional<String> value = valueOf(name, entry.getValueNode(), shape.get());
+            if (earlier != null && !value.equals(valueOf(name, earlier.getValueNode(), shape.get()))) {
+                throw new IllegalArgumentException(
+                        "is also set in line " + lineOf(earlier.getKeyNode()) + ": remove one of them");
+            }
+            value.ifPresent(text -> settings.add(new Setting(name, text, Setting.Source.FILE, origin)));
+        } catch (IllegalArgumentException wrong) {
+            findings.fault(origin + ", " + wrong.getMessage());
+        }
+    }
+
+    /** etcd ignores every key that it does not know. A node refuses one that may be a setting which matters. */
+    private void judgeUnknown(String key, NodeTuple entry) {
+        String name = SettingNames.canonical(key);
+        Node value = entry.getValueNode();
+        boolean isEmpty = value instanceof ScalarNode text && text.getValue().isEmpty();
+        // Guides have this key of etcd 3.3 beside the one that has replaced it.
+        boolean isReplaced = name.matches("(peer-)?ca-file")
+                && settings.stream()
+                        .anyMatch(setting -> setting.name().equals(name.replace("ca-", "trusted-ca-"))
+                                && !setting.value().isEmpty());
+        if (!isEmpty && !isReplaced && (mayMatter(name) || hasKeyThatMayMatter(value, LEVELS_MAX))) {
+            findings.fault(originOf(entry) + ", is not a setting of Mandate" + names.hint(name, "")
+                    + "; it may be one that is misspelt or misplaced, so correct or remove it");
+        } else {
+            findings.ignored(
+                    originOf(entry), "it is a setting of neither etcd nor Mandate" + names.hint(name, ""), true);
+        }
+    }
+
+    private boolean mayMatter(String key) {
+        String name = key.replace('_', '-').replaceFirst("^(etcd|mandate)-", "");
+        return !EtcdFlag.isAlwaysIgnored(name) && (WEIGHTY.matcher(name).find() || names.isNearOneThatMatters(name));
+    }
+
+    private boolean hasKeyThatMayMatter(Node node, int levels) {
+        return node instanceof MappingNode section
+                && (levels == 0
+                        || section.getValue().stream()
+                                .anyMatch(inner -> mayMatter(keyOf(inner))
+                                        || hasKeyThatMayMatter(inner.getValueNode(), levels - 1)));
     }
 
     /** Empty if the line has no value, as most of etcd's sample file have none. */
@@ -166,7 +226,7 @@ final class SettingsFile {
             throw new IllegalArgumentException(
                     "cannot be read: " + content.unreadableIn(lineOf(node)).getMessage());
         }
-        if (scalar.isPlain() && text.equals("~")) {
+        if (scalar.isPlain() && text.equals("~") && DIRECTORIES.contains(name)) {
             throw new IllegalArgumentException(
                     "is ~, which YAML reads as nothing: give it a value, or remove the line");
         }

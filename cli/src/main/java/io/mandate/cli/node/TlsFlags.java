@@ -3,16 +3,21 @@ package io.mandate.cli.node;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.server.tls.KeyFileFaults;
 import io.mandate.server.tls.TlsOptions;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The settings for TLS, under etcd's names. */
 final class TlsFlags {
     private static final List<String> VERSIONS = List.of("TLS1.2", "TLS1.3");
+
+    /** Suites that Go still has, and that old lists for hardening name. */
+    private static final String BROKEN = "TLS_\\w+_WITH_(RC4|3DES)_\\w+";
 
     @Option(
             names = "--cert-file",
@@ -43,6 +48,13 @@ final class TlsFlags {
             split = ",",
             description = "A client's certificate must be valid for one of these.")
     private List<String> hostNames = new ArrayList<>();
+
+    @Option(
+            names = "--client-cert-allowed-cn",
+            paramLabel = "NAME",
+            split = ",",
+            description = "A client's certificate must have one of these common names.")
+    private List<String> commonNames = new ArrayList<>();
 
     @Option(names = "--auto-tls", description = "Encrypt clients' connections with a self-signed certificate.")
     private boolean selfSigned;
@@ -118,19 +130,22 @@ final class TlsFlags {
     private String versionMax = "TLS1.3";
 
     @Nullable
-    TlsOptions forClients() {
-        requireAuthorities("--", authorities, certificateUsers || revoked != null || !hostNames.isEmpty());
+    TlsOptions forClients(List<URI> urls, Findings findings) {
+        requireAuthorities(
+                "--",
+                authorities,
+                certificateUsers || revoked != null || !hostNames.isEmpty() || !commonNames.isEmpty());
         return options(
                 "--",
                 certificate,
                 key,
-                selfSigned,
-                authorities == null ? null : new TlsOptions.Trust(authorities, revoked, hostNames, List.of()),
+                selfSigned && isNeeded("--auto-tls", urls, findings),
+                authorities == null ? null : new TlsOptions.Trust(authorities, revoked, hostNames, commonNames),
                 null);
     }
 
     @Nullable
-    TlsOptions forPeers() {
+    TlsOptions forPeers(@Nullable URI url, Findings findings) {
         requireAuthorities(
                 "--peer-",
                 peerAuthorities,
@@ -143,19 +158,28 @@ final class TlsFlags {
                 "--peer-",
                 peerCertificate,
                 peerKey,
-                peerSelfSigned,
+                peerSelfSigned
+                        && isNeeded("--peer-auto-tls", Stream.ofNullable(url).toList(), findings),
                 peerAuthorities == null
                         ? null
                         : new TlsOptions.Trust(peerAuthorities, peerRevoked, peerHostNames, peerCommonNames),
                 connecting());
     }
 
+    /** A self-signed certificate proves nothing, and nobody eavesdrops within one machine. */
+    private static boolean isNeeded(String flag, List<URI> urls, Findings findings) {
+        if (urls.isEmpty() || urls.stream().anyMatch(url -> FlagUrls.isEncrypted(url) || !FlagUrls.isLocal(url))) {
+            return true;
+        }
+        findings.ignored(flag, "no URL has https, and only this machine can connect", true);
+        return false;
+    }
+
     void noteUnused(Findings findings) {
-        if (!cipherSuites.isEmpty()
-                && certificate == null
-                && peerCertificate == null
-                && !selfSigned
-                && !peerSelfSigned) {
+        cipherSuites.stream()
+                .filter(suite -> suite.matches(BROKEN))
+                .forEach(suite -> findings.ignored("--cipher-suites " + suite, "the JVM has disabled it", false));
+        if (!cipherSuites.isEmpty() && !hasTls()) {
             findings.ignored("--cipher-suites", "no port has TLS", true);
         }
     }
@@ -166,8 +190,32 @@ final class TlsFlags {
                         KeyFileFaults.ofTrust(authorities, revoked),
                         KeyFileFaults.ofPair(peerCertificate, peerKey),
                         KeyFileFaults.ofPair(connectingCertificate, connectingKey),
-                        KeyFileFaults.ofTrust(peerAuthorities, peerRevoked))
+                        KeyFileFaults.ofTrust(peerAuthorities, peerRevoked),
+                        faultsOfSuites())
                 .flatMap(faults -> faults);
+    }
+
+    private Stream<String> faultsOfSuites() {
+        if (cipherSuites.isEmpty() || !hasTls()) {
+            return Stream.empty();
+        }
+        List<String> known = List.of(((SSLSocketFactory) SSLSocketFactory.getDefault()).getSupportedCipherSuites());
+        // The JVM also takes the suites that it has disabled, and then offers only the others.
+        return suites().stream()
+                .filter(suite -> !known.contains(suite) && !suite.startsWith("TLS_RSA_WITH_AES_"))
+                .map(suite -> "--cipher-suites has " + suite + ", which this JVM does not know: correct or remove it");
+    }
+
+    /** Under the JVM's names: Go has two for some suites. */
+    private List<String> suites() {
+        return cipherSuites.stream()
+                .filter(suite -> !suite.matches(BROKEN))
+                .map(suite -> suite.endsWith("POLY1305") ? suite + "_SHA256" : suite)
+                .toList();
+    }
+
+    private boolean hasTls() {
+        return certificate != null || peerCertificate != null || selfSigned || peerSelfSigned;
     }
 
     private TlsOptions.@Nullable KeyFiles connecting() {
@@ -203,10 +251,10 @@ final class TlsFlags {
         if ((chain == null) != (privateKey == null) || (chain == null && !automatic)) {
             throw new SettingException("TLS needs both " + prefix + "cert-file and " + prefix + "key-file");
         }
-        // Go has two names for these suites.
-        List<String> suites = cipherSuites.stream()
-                .map(suite -> suite.endsWith("POLY1305") ? suite + "_SHA256" : suite)
-                .toList();
+        List<String> suites = suites();
+        if (suites.isEmpty() && !cipherSuites.isEmpty()) {
+            throw new SettingException("--cipher-suites has only RC4 and 3DES, which are broken: add another suite");
+        }
         return new TlsOptions(chain, privateKey, trust, protocols, suites, connecting);
     }
 

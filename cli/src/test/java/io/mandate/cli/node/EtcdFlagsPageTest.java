@@ -60,9 +60,11 @@ class EtcdFlagsPageTest {
         String verdict = switch (first.harmless()) {
             case EtcdFlag.ANY -> "ignores";
             case "" -> "**refuses**";
-            default -> "**refuses** all but `" + first.harmless().replace("\\", "") + "`";
+            default -> "**refuses** all but `" + first.harmless() + "`";
         };
-        return "| " + listed(flags.stream().map(EtcdFlag::name)) + " | " + verdict + " | " + first.reason() + " |\n";
+        String unless = first.unless() == EtcdFlag.Unless.NEVER ? "" : ", unless " + first.unless().text;
+        return "| " + listed(flags.stream().map(EtcdFlag::name)) + " | " + verdict + unless + " | " + first.reason()
+                + " |\n";
     }
 
     private static String listed(Stream<String> names) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -323,7 +324,117 @@ class EtcdSettingsTest {
         assertThat(flags(several + " --initial-advertise-peer-urls http://10.0.0.1:2380")
                         .listenPeerUrl())
                 .isEqualTo(URI.create("http://10.0.0.1:2380"));
-        assertThatThrownBy(() -> flags(several)).hasMessageContaining("none is the advertised");
+        assertThatThrownBy(() ->
+                        flags(several + ",http://10.0.0.2:2380 --initial-advertise-peer-urls http://10.0.0.3:2380"))
+                .hasMessageContaining("none is the advertised");
+    }
+
+    /** The columns are the flags for listening, advertising and the cluster, and the two URLs that the node takes. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            127.0.0.2:1,127.0.0.1:1 | localhost:1  |                           | 127.0.0.1:1 | localhost:1
+            127.0.0.1:1,10.0.0.1:1  | n1.test:1    |                           | 10.0.0.1:1  | n1.test:1
+            127.0.0.1:1,10.0.0.1:1  |              |                           | 10.0.0.1:1  | 10.0.0.1:1
+            10.0.0.1:7,10.0.0.1:1   | 192.0.2.1:1  |                           | 10.0.0.1:1  | 192.0.2.1:1
+            0.0.0.0:1               |              | a=10.0.0.1:1              | 0.0.0.0:1   | 10.0.0.1:1
+            0.0.0.0:1               |              | a=localhost:2380          | 0.0.0.0:1   | localhost:2380
+            0.0.0.0:1               | 127.0.0.1:1  | a=localhost:1             | 0.0.0.0:1   | localhost:1
+            0.0.0.0:1               | n1.test:1    | a=n1.test.:1              | 0.0.0.0:1   | n1.test.:1
+            0.0.0.0:1               | b:1,c:1      | a=c:1,a=b:1               | 0.0.0.0:1   | b:1
+            0.0.0.0:1               | 127.0.0.1:1,b:1 |                        | 0.0.0.0:1   | b:1
+            """)
+    void peerUrlsMayBeSeveralOrSpeltDifferently(
+            String listen, String advertise, String cluster, String on, String own) {
+        NodeOptions options = flags("--name=a --listen-peer-urls=" + listen + " --initial-advertise-peer-urls="
+                + Objects.toString(advertise, "") + " --initial-cluster=" + Objects.toString(cluster, ""));
+        assertThat(options.listenPeerUrl()).hasToString("http://" + on);
+        assertThat(options.initialCluster()).isEqualTo(Map.of("a", URI.create("http://" + own)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--debug",
+                "--log-package-levels=etcdserver=WARNING",
+                "--discovery-srv=a.test --initial-cluster=default=http://localhost:2380",
+                "--host-whitelist=a,*",
+                "--host-whitelist=a --listen-client-urls=https://localhost:1 --auto-tls",
+                "--auto-tls",
+                "--peer-auto-tls",
+                "--heartbeat-interval=5",
+                "--auto-compaction-mode=revision --auto-compaction-retention=1h",
+                "--auth-token=simple,ttl=5m",
+                "--auth-token=jwt,sign-method=RS256,priv-key=k,pub-key=,issuer=x",
+                "--auth-token=jwt,sign-method=RS256,priv-key=k,ttl=87600h",
+                "--listen-client-urls=https://localhost:1 --auto-tls"
+                        + " --cipher-suites=TLS_RSA_WITH_3DES_EDE_CBC_SHA,TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"
+            })
+    void aHarmlessFlagCostsOneLineOfTheLog(String line) {
+        assertThat(read(Map.of(), line).ignored()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--auto-tls --listen-client-urls=http://0.0.0.0:1",
+                "--peer-auto-tls --listen-peer-urls=http://10.0.0.1:1",
+                "--cert-file=c --key-file=k"
+            })
+    void tlsThatWouldProtectSomethingIsNotIgnored(String line) {
+        assertThatThrownBy(() -> flags(line)).hasMessageContaining("write https://");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SNAPSHOT_DIR, backups", "SNAPSHOT_KEEP, 7", "SNAPSHOT_SCHEDULE, 0 * * * *", "GROUPS, etcd", "DEBUG, x"
+    })
+    void aVariableOfAScriptCostsOneLineOfTheLog(String name, String value) {
+        assertThat(read(Map.of("ETCD_" + name, value), "").ignored()).hasSize(1);
+    }
+
+    @Test
+    void etcdsPrefixAlsoSetsAWholeScheduleOfSnapshots() {
+        assertThat(read(Map.of("ETCD_SNAPSHOT_DIR", "backups", "ETCD_SNAPSHOT_SCHEDULE", "1h"), "")
+                        .options()
+                        .backups())
+                .isNotNull();
+    }
+
+    @Test
+    void aFileMayHaveWhatEtcdIgnores() throws IOException {
+        NodeOptions options = flags(file("""
+                Name: a
+                name: a
+                debug: false
+                log-output: default
+                log-rotation-config-json: {maxsize: 100}
+                wal-dir: ~
+                cert-file: ~
+                owner: {team: storage}
+                enable-pprf: true
+                discovery-config: {token: '', client: {endpoints: []}}
+                listen-client-urls: https://localhost:1
+                listen-peer-urls: https://localhost:2
+                client-transport-security: {auto-tls: true, ca-file: ca, trusted-ca-file: ca, allowed-cn: [app]}
+                peer-transport-security: {cert-file: p, key-file: p, trusted-ca-file: ca, peer-client-cert-auth: true}
+                """));
+        assertThat(options.name()).isEqualTo("a");
+        assertThat(options.clientTls()).extracting("trust.commonNames").isEqualTo(List.of("app"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ca-file: ca", "datadir: d", "ETCD_NAME: a", "etcd: {name: a}", "tls: true", "grups: 2"})
+    void anUnknownKeyThatMayMatterIsRefused(String line) throws IOException {
+        String flag = file(line);
+        assertThatThrownBy(() -> flags(flag)).hasMessageContaining("is not a setting");
+    }
+
+    @Test
+    void noFaultHidesAnother() {
+        assertThatThrownBy(() -> flags("--groups=0 --snapshot-count=-1 --max-request-bytes=1 --election-timeout=1"
+                        + " --listen-client-urls=https://localhost:1 --advertise-client-urls=x --peer-auto-tls"
+                        + " --listen-peer-urls=http://10.0.0.1:1 --auth-token=jwt --cipher-suites=x"
+                        + " --initial-cluster-wait=400d"))
+                .hasMessageStartingWith("10 settings are wrong");
     }
 
     @Test

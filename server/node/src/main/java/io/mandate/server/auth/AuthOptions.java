@@ -2,6 +2,7 @@ package io.mandate.server.auth;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +32,22 @@ public record AuthOptions(
      *
      * @param method such as RS256, PS256, ES256, EdDSA or HS256
      * @param privateKey in PEM, or the secret of HS256 to HS512; null for a node that only verifies tokens
-     * @param publicKey a key or a certificate in PEM; null for HS256 to HS512
+     * @param publicKey a key or a certificate in PEM; null for HS256 to HS512, or to derive it from the private key
      */
     public record Jwt(
             String method,
             @Nullable Path privateKey,
-            @Nullable Path publicKey) {}
+            @Nullable Path publicKey) {
+        /** Why a node would refuse the method or the keys; empty if it would not. Reads the files. */
+        public Optional<String> fault() {
+            try {
+                JwtKeys unused = new JwtKeys(this);
+                return Optional.empty();
+            } catch (IllegalArgumentException unusable) {
+                return Optional.of(String.valueOf(unusable.getMessage()));
+            }
+        }
+    }
 
     public AuthOptions {
         if (tokenTtl.toSeconds() < 1 || tokenTtl.compareTo(TOKEN_TTL_MAX) > 0) {

@@ -5,17 +5,27 @@ import io.mandate.server.files.PrivateFiles;
 import io.mandate.tls.Pem;
 import io.mandate.tls.PemFiles;
 import io.mandate.tls.PrivateKeys;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
+import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
+import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
+import org.bouncycastle.crypto.params.ECPublicKeyParameters;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
+import org.bouncycastle.crypto.params.RSAKeyParameters;
+import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
+import org.bouncycastle.crypto.util.PrivateKeyFactory;
+import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
@@ -63,9 +73,11 @@ final class JwtKeys {
             this.verifying = signing;
         } else if (known != null) {
             this.verifying = known;
+        } else if (signing instanceof PrivateKey own && privateKey != null) {
+            this.verifying = PemFiles.read(privateKey, text -> publicKeyOf(own));
         } else {
             throw new IllegalArgumentException(
-                    "sign-method " + method + " needs " + (symmetric ? "priv-key" : "pub-key"));
+                    "sign-method " + method + " needs " + (symmetric ? "priv-key" : "priv-key or pub-key"));
         }
         if (signing != null && verify(sign("probe", 1, 0)).isEmpty()) {
             throw new IllegalArgumentException(options.publicKey() + " is not the public key of " + privateKey);
@@ -84,6 +96,30 @@ final class JwtKeys {
         };
         return KeyFactory.getInstance(algorithm)
                 .generatePublic(new X509EncodedKeySpec(Base64.getMimeDecoder().decode(block.group(1))));
+    }
+
+    /** The JDK derives no public key. */
+    private static PublicKey publicKeyOf(PrivateKey key) throws GeneralSecurityException {
+        try {
+            AsymmetricKeyParameter secret = PrivateKeyFactory.createKey(key.getEncoded());
+            AsymmetricKeyParameter derived;
+            if (secret instanceof RSAPrivateCrtKeyParameters rsa) {
+                derived = new RSAKeyParameters(false, rsa.getModulus(), rsa.getPublicExponent());
+            } else if (secret instanceof ECPrivateKeyParameters curve) {
+                derived = new ECPublicKeyParameters(
+                        curve.getParameters().getG().multiply(curve.getD()), curve.getParameters());
+            } else if (secret instanceof Ed25519PrivateKeyParameters edwards) {
+                derived = edwards.generatePublicKey();
+            } else {
+                throw new GeneralSecurityException("its public key cannot be derived: add pub-key");
+            }
+            return KeyFactory.getInstance(key.getAlgorithm())
+                    .generatePublic(
+                            new X509EncodedKeySpec(SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(derived)
+                                    .getEncoded()));
+        } catch (IOException damaged) {
+            throw new GeneralSecurityException("the private key is damaged: " + damaged.getMessage(), damaged);
+        }
     }
 
     boolean canSign() {

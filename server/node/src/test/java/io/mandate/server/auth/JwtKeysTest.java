@@ -9,11 +9,16 @@ import io.mandate.server.tls.CertifiedKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.Key;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.util.Base64;
 import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JwtKeysTest {
     @TempDir
@@ -21,6 +26,28 @@ class JwtKeysTest {
 
     private Path key(String name) throws IOException {
         return CertifiedKey.selfSigned(name, List.of()).write(directory.resolve(name));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RS256, RSA, 2048", "PS256, RSA, 2048", "ES256, EC, 256", "ES512, EC, 521", "EdDSA, EdDSA, 255"})
+    void thePublicKeyFollowsFromThePrivateOne(String method, String algorithm, int bits) throws Exception {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        generator.initialize(bits);
+        KeyPair pair = generator.generateKeyPair();
+        JwtKeys derived = new JwtKeys(new AuthOptions.Jwt(method, pem("PRIVATE", pair.getPrivate()), null));
+        JwtKeys given = new JwtKeys(new AuthOptions.Jwt(method, null, pem("PUBLIC", pair.getPublic())));
+
+        String token = derived.sign("app", 7, 5_000);
+
+        assertThat(derived.verify(token)).isPresent().isEqualTo(given.verify(token));
+    }
+
+    private Path pem(String kind, Key key) throws IOException {
+        Path file = directory.resolve(kind);
+        String text = "-----BEGIN %1$s KEY-----\n%2$s\n-----END %1$s KEY-----\n"
+                .formatted(kind, Base64.getEncoder().encodeToString(key.getEncoded()));
+        PrivateFiles.write(file, out -> out.write(text.getBytes(StandardCharsets.US_ASCII)));
+        return file;
     }
 
     /** The JDK writes the curve around a key, not into it. */
