@@ -1,5 +1,16 @@
-# Alert rules for applications that use Mandate: add this file to "rule_files" of Prometheus.
+# Alert rules for nodes, beside etcd's, and for applications: add this file to "rule_files" of Prometheus.
 groups:
+  - name: mandate-nodes
+    rules:
+      - alert: MandateNodeHasRepairedItself
+        expr: time() - mandate_repair_last_timestamp_seconds < 3600
+        annotations:
+          summary: "{{ $labels.instance }} has repaired itself ({{ $labels.kind }}): check its disk."
+      - alert: MandateNodeIsStalled
+        expr: mandate_stalled > 0
+        for: 1m
+        annotations:
+          summary: The disk or a thread of {{ $labels.instance }} makes no progress. The log event stalled names it.
   - name: mandate-applications
     rules:
       - alert: MandateJobHasNotRun

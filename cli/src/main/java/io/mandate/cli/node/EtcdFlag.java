@@ -65,8 +65,8 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, S
                             "logger log-output log-outputs enable-log-rotation! log-rotation-config-json"),
                     ignored("log-level sets the one level of a node's log", "debug! log-package-levels"),
                     ignored(
-                            "a node always has the same metrics, and neither traces nor profiles requests",
-                            "metrics enable-pprof! warning-apply-duration warning-unary-request-duration"
+                            "a node neither traces nor profiles requests",
+                            "enable-pprof! warning-apply-duration warning-unary-request-duration"
                                     + " enable-distributed-tracing! distributed-tracing-address"
                                     + " distributed-tracing-instance-id distributed-tracing-sampling-rate"
                                     + " distributed-tracing-service-name"),

@@ -82,6 +82,13 @@ final class NodeFlags {
             description = "URLs that serve only /metrics, /health, /livez and /readyz.")
     List<String> listenMetricsUrls = new ArrayList<>();
 
+    /** As in etcd, any other value means basic. */
+    @Option(
+            names = "--metrics",
+            paramLabel = "basic|extensive",
+            description = "'extensive' adds the durations of calls to /metrics (${DEFAULT-VALUE}).")
+    String metrics = "basic";
+
     @Option(
             names = "--initial-cluster-state",
             paramLabel = "new|existing",
@@ -216,6 +223,7 @@ final class NodeFlags {
         UnaryOperator<NodeOptions.Builder> clientPort = clientPort(findings);
         UnaryOperator<NodeOptions.Builder> peerPort = peerPort(listenPeerUrl, cluster, findings);
         List<Supplier<NodeOptions.Builder>> parts = List.of(
+                () -> builder.extensiveMetrics(metrics.equals("extensive")),
                 () -> builder.joinExisting(
                         oneOf("--initial-cluster-state", initialClusterState, "new", "existing") == 1),
                 () -> builder.givenUpMembers(

@@ -25,6 +25,7 @@ import io.mandate.server.meter.TextMetrics;
 import io.mandate.server.metrics.EtcdMetrics;
 import io.mandate.server.metrics.JvmMetrics;
 import io.mandate.server.metrics.ProcessMetrics;
+import io.mandate.server.metrics.RepairHistory;
 import io.mandate.server.migration.Migration;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.group.RaftReplica;
@@ -93,6 +94,8 @@ public final class Node implements AutoCloseable {
         NodeTls tls = new NodeTls(options, parts, metrics);
         List<ClientPort.Address> addresses = tls.openForClients();
         RaftHost host = openHost(tls.openForPeers(), damage);
+        parts.add(new RepairHistory(
+                host.storedRepairs(), host::storeRepairs, host.repairs(), InstantSource.system(), metrics));
         this.replicas = host.replicas();
         List<EtcdApi.Group> groups = groups(replicas);
         this.scheduler =
@@ -137,7 +140,8 @@ public final class Node implements AutoCloseable {
                 version(),
                 options.corsOrigins(),
                 refusals,
-                api::answersWait);
+                api::answersWait,
+                options.extensiveMetrics());
         parts.add(
                 Runtime.getRuntime().availableProcessors() <= SHARED_LOOP_PROCESSORS_MAX
                         ? ClientPort.start(addresses, content, host.loop())

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *     them begins it; by default not at all
  * @param listenMetricsUrls these serve only {@code /metrics} and the health checks; with https, by {@code clientTls}
  * @param givenUpMembers see {@link Builder#givenUpMembers}
+ * @param extensiveMetrics whether the metrics have the durations of calls
  */
 public record NodeOptions(
         String name,
@@ -58,7 +59,8 @@ public record NodeOptions(
         boolean forceNewCluster,
         Duration initialClusterWait,
         List<URI> listenMetricsUrls,
-        Set<Long> givenUpMembers)
+        Set<Long> givenUpMembers,
+        boolean extensiveMetrics)
         implements NodeOptionsForwards {
     private static final Duration INITIAL_CLUSTER_WAIT_MAX = Duration.ofDays(365);
 
@@ -144,7 +146,8 @@ public record NodeOptions(
                 forceNewCluster,
                 initialClusterWait,
                 listenMetricsUrls,
-                Set.of());
+                Set.of(),
+                false);
     }
 
     /** Options with which a majority begins a new cluster at once. */
@@ -264,6 +267,7 @@ public record NodeOptions(
         private boolean forceNewCluster;
         private Duration initialClusterWait = Duration.ZERO;
         private Set<Long> givenUpMembers = Set.of();
+        private boolean extensiveMetrics;
 
         private Builder(String name, Path dataDirectory) {
             this.name = name;
@@ -353,6 +357,11 @@ public record NodeOptions(
             return this;
         }
 
+        public Builder extensiveMetrics(boolean extensiveMetrics) {
+            this.extensiveMetrics = extensiveMetrics;
+            return this;
+        }
+
         public Builder corsOrigins(Set<String> corsOrigins) {
             this.corsOrigins = corsOrigins;
             return this;
@@ -406,7 +415,8 @@ public record NodeOptions(
                     forceNewCluster,
                     initialClusterWait,
                     listenMetricsUrls,
-                    givenUpMembers);
+                    givenUpMembers,
+                    extensiveMetrics);
         }
     }
 }

@@ -93,6 +93,7 @@ class EtcdMetricsTest {
                             "etcd_debugging_lease_ttl_total_bucket{le=\"64\"} 1",
                             "etcd_server_apply_duration_seconds_count{version=\"v3\",op=\"Put\",success=\"true\"} 2",
                             "etcd_server_health_success 1",
+                            "etcd_network_peer_sent_bytes_total{To=\"0\"} 0",
                             "etcd_server_health_failures 0",
                             "etcd_server_version{server_version=\"3.7.1\"} 1",
                             "etcd_cluster_version{cluster_version=\"3.7\"} 1",

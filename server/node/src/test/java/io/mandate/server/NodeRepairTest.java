@@ -10,8 +10,10 @@ import io.grpc.StatusRuntimeException;
 import io.mandate.etcdapi.AlarmMember;
 import io.mandate.etcdapi.AlarmRequest;
 import io.mandate.etcdapi.AlarmType;
+import io.mandate.etcdapi.ClusterGrpc;
 import io.mandate.etcdapi.KVGrpc;
 import io.mandate.etcdapi.MaintenanceGrpc;
+import io.mandate.etcdapi.MemberAddRequest;
 import io.mandate.etcdapi.PutRequest;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.RangeResponse;
@@ -24,7 +26,9 @@ import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.identity.UntrustedDisk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -206,6 +210,41 @@ class NodeRepairTest {
         stop("n3");
         start(member("n3"));
         assertThat(read("n3").getHeader().getMemberId()).isEqualTo(id);
+        assertThat(repairs("n3")).containsExactly("{kind=\"damaged_disk\"} 1");
+        assertThat(repairs("n1")).isEmpty();
+    }
+
+    @Test
+    void anEmptyDiskThatReplacesAMemberShowsAsARepairButThatOfAnAddedMemberDoesNot() throws Exception {
+        startClusterWithAKey();
+        stop("n3");
+        Files.move(directory.resolve("n3"), directory.resolve("lost"));
+        start(member("n3").joinExisting(true)).ready().get(60, TimeUnit.SECONDS);
+        assertThat(repairs("n3")).containsExactly("{kind=\"empty_disk\"} 1");
+
+        List<Integer> ports = FreePorts.find(2);
+        peerUrls.put("n4", URI.create("http://127.0.0.1:" + ports.get(0)));
+        clientUrls.put("n4", URI.create("http://127.0.0.1:" + ports.get(1)));
+        MemberAddRequest add = MemberAddRequest.newBuilder()
+                .addPeerURLs(String.valueOf(peerUrls.get("n4")))
+                .build();
+        call("n1", channel -> ClusterGrpc.newBlockingStub(channel).memberAdd(add));
+        start(member("n4").joinExisting(true));
+        assertThat(repairs("n4")).isEmpty();
+    }
+
+    /** The labels and counts of a node's repairs. That of a stall is left out: a busy machine may cause one. */
+    private List<String> repairs(String name) throws IOException {
+        try (InputStream page = Objects.requireNonNull(clientUrls.get(name))
+                .resolve("/metrics")
+                .toURL()
+                .openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.matches("mandate_repairs_total.* [1-9]") && !line.contains("gave_way"))
+                    .map(line -> line.substring(line.indexOf('{')))
+                    .toList();
+        }
     }
 
     @Test

@@ -244,6 +244,11 @@ public final class EtcdApi implements AutoCloseable {
         return groupQuotaBytes;
     }
 
+    /** What keeps a group within its share. */
+    public Quota quota(int group) {
+        return quotas.get(group);
+    }
+
     /** The number of reads of a group, other than those in transactions that may write. */
     public OperationCount reads(int group) {
         return reads.get(group);

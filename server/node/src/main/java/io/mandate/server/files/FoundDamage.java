@@ -1,6 +1,7 @@
 package io.mandate.server.files;
 
 import io.mandate.server.meter.Quoted;
+import io.mandate.server.meter.Repairs;
 import java.io.UncheckedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,7 +10,12 @@ import org.slf4j.LoggerFactory;
 public final class FoundDamage {
     private static final Logger LOG = LoggerFactory.getLogger(FoundDamage.class);
 
+    private final Repairs repairs;
     private long count;
+
+    public FoundDamage(Repairs repairs) {
+        this.repairs = repairs;
+    }
 
     /**
      * Reports what reading a file has thrown. A file that cannot be read is of no more use than a damaged one.
@@ -22,6 +28,7 @@ public final class FoundDamage {
 
     public synchronized void report(String problem) {
         count++;
+        repairs.add(Repairs.Kind.DAMAGED_FILE);
         LOG.warn(
                 "file-damaged problem={} remedy=\"the node heals it from memory; check the disk\"", Quoted.of(problem));
     }

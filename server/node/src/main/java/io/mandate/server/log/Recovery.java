@@ -39,6 +39,7 @@ final class Recovery {
     private final Map<Segment, SegmentReader> mended = new LinkedHashMap<>();
 
     private Map<Integer, LogBatch.Payload> notes = Map.of();
+    private boolean tornWrite;
 
     Recovery(LogDisk disk, boolean create, GroupIndex[] groups, Segments segments) {
         this.disk = disk;
@@ -64,6 +65,10 @@ final class Recovery {
             }
             throw failed;
         }
+    }
+
+    boolean foundTornWrite() {
+        return tornWrite;
     }
 
     private Segment open(long sequence) throws IOException {
@@ -178,6 +183,7 @@ final class Recovery {
             int offset = layout.slotOffset(slot);
             LogRecord.Header header = reader.at(offset);
             if (header == null || header.type() != RecordType.WITNESS) {
+                tornWrite = true;
                 LOG.warn("log-witness-unreadable file={}/{} offset={}", disk, segment.name(), offset);
                 continue;
             }
@@ -288,6 +294,7 @@ final class Recovery {
             Segment segment = damaged.getKey();
             damaged.getValue().writeMended();
             segment.file.force();
+            tornWrite = true;
             LOG.warn("log-sector-restored file={}/{}", disk, segment.name());
         }
     }
@@ -304,6 +311,7 @@ final class Recovery {
             notes = latest.notes();
         }
         if (inDoubt || reader.hasNonZero(end)) {
+            tornWrite = true;
             LOG.warn(
                     "log-tail-cut file={}/{} offset={} bytes={} reason=\"the last write is unfinished or damaged\"",
                     disk,

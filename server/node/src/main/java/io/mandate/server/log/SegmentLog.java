@@ -37,6 +37,7 @@ public final class SegmentLog implements AutoCloseable {
     private final Segments segments = new Segments();
     private final ReentrantLock lock = new ReentrantLock();
     private final LogWriter writer;
+    private final boolean hadTornWrite;
     private boolean writing;
     private boolean closed;
     private @Nullable FailedLogException failure;
@@ -83,7 +84,9 @@ public final class SegmentLog implements AutoCloseable {
         this.groups = new GroupIndex[options.groups()];
         Arrays.setAll(groups, number -> new GroupIndex());
         try {
-            Map<Integer, LogBatch.Payload> notes = new Recovery(disk, options.create(), groups, segments).run();
+            Recovery recovery = new Recovery(disk, options.create(), groups, segments);
+            Map<Integer, LogBatch.Payload> notes = recovery.run();
+            this.hadTornWrite = recovery.foundTornWrite();
             if (segments.count() == 0 && !options.create()) {
                 throw new DamagedLogException("the log in " + disk + " does not exist");
             }
@@ -93,6 +96,11 @@ public final class SegmentLog implements AutoCloseable {
             closeFiles();
             throw failed;
         }
+    }
+
+    /** Whether opening the log has cut off, restored or passed over a write that was torn or damaged. */
+    public boolean hadTornWrite() {
+        return hadTornWrite;
     }
 
     /**

@@ -16,6 +16,11 @@ public final class Histogram {
         Arrays.setAll(counts, i -> new LongAdder());
     }
 
+    /** Creates a histogram with these bounds, which ascend. */
+    public static Histogram of(double... bounds) {
+        return new Histogram(bounds.clone());
+    }
+
     /**
      * Creates a histogram with {@code buckets} bounds, the first one {@code first}, each further one {@code factor}
      * times the one before.

@@ -43,6 +43,20 @@ public final class TextMetrics {
         return count;
     }
 
+    /** Adds counters that come and go, or that are too many to name at the start. */
+    public void counters(String name, String help, Supplier<Map<Labels, Long>> present) {
+        add(Type.COUNTER, name, help, numbers(present));
+    }
+
+    /** Adds gauges that come and go. */
+    public void gauges(String name, String help, Supplier<Map<Labels, Long>> present) {
+        add(Type.GAUGE, name, help, numbers(present));
+    }
+
+    private static Series numbers(Supplier<Map<Labels, Long>> present) {
+        return (text, name) -> present.get().forEach((labels, value) -> line(text, name, labels, value.toString()));
+    }
+
     /** Adds a summary, with its recent maximum as a gauge whose name ends in {@code _max}, and returns it. */
     public Summary summary(String name, String help, Labels labels) {
         Summary summary = new Summary(System::nanoTime);
@@ -72,20 +86,14 @@ public final class TextMetrics {
         }
     }
 
-    /**
-     * Adds histograms that come and go. An empty one is omitted.
-     *
-     * @param label the name of their only label
-     * @param present returns those that there are, by the label's values
-     */
-    public void histograms(String name, String help, String label, Supplier<Map<String, Histogram>> present) {
+    /** Adds histograms that come and go. An empty one is omitted. */
+    public void histograms(String name, String help, Supplier<Map<Labels, Histogram>> present) {
         add(
                 Type.HISTOGRAM,
                 name,
                 help,
-                (text, family) -> new TreeMap<>(present.get())
-                        .forEach((value, histogram) ->
-                                appendUnlessEmpty(text, family, Labels.of(label, value), histogram)));
+                (text, family) -> present.get()
+                        .forEach((labels, histogram) -> appendUnlessEmpty(text, family, labels, histogram)));
     }
 
     private static Series number(Labels labels, DoubleSupplier value) {

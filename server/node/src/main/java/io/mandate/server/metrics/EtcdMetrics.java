@@ -2,6 +2,7 @@ package io.mandate.server.metrics;
 
 import io.mandate.server.etcd.EtcdApi;
 import io.mandate.server.etcd.call.EtcdApiOptions;
+import io.mandate.server.etcd.call.Quota;
 import io.mandate.server.meter.Labels;
 import io.mandate.server.meter.OperationCount;
 import io.mandate.server.meter.TextMetrics;
@@ -9,13 +10,10 @@ import io.mandate.server.raft.ApplyMeters;
 import io.mandate.server.raft.MembershipService;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftHost;
-import io.mandate.server.raft.transport.TransportMeters;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
- * A node's metrics with etcd's names, types, labels and buckets, so that its dashboards and alerts work.
+ * A node's metrics with etcd's names, types, labels, buckets and meaning, so that its dashboards and alerts work.
  * {@code docs/server/etcd-compatibility.md} lists those that are missing, with the reasons; a test compares both with
  * an etcd.
  */
@@ -31,7 +29,8 @@ public final class EtcdMetrics {
         metrics.counter("mandate_audit_dropped_total", "Lines that the audit log could not take.", Labels.NONE, () ->
                 (double) api.auditLinesDropped());
         etcd.addServer(host);
-        etcd.addPeers(host.transportMeters());
+        PeerMetrics.addTo(
+                metrics, host.transportMeters(), host.replicas().get(0).status().memberId());
         metrics.gauge(
                 "mandate_elections",
                 "Elections, locks and partitions that have a candidate, as counted after an earlier scrape.",
@@ -42,28 +41,11 @@ public final class EtcdMetrics {
             int number = replica.group();
             // A single group needs no label, and etcd has none.
             Labels labels = groups.size() == 1 ? Labels.NONE : Labels.of("group", Integer.toString(number));
-            etcd.addGroup(replica, host.members(), api.groupQuotaBytes(), labels);
+            etcd.addGroup(replica, host.members(), api.quota(number), labels);
             etcd.addData(replica, groups.get(number), api.reads(number), labels);
             etcd.addLeases(replica, groups.get(number), labels);
             etcd.addOwn(replica, labels);
         }
-    }
-
-    private void addPeers(TransportMeters peers) {
-        metrics.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to other nodes.", Labels.NONE, () ->
-                (double) peers.sentBytes());
-        metrics.counter("etcd_network_peer_received_bytes_total", "Bytes received from other nodes.", Labels.NONE, () ->
-                (double) peers.receivedBytes());
-        metrics.counter(
-                "etcd_network_peer_sent_failures_total",
-                "Messages to other nodes that could not be sent.",
-                Labels.NONE,
-                () -> (double) peers.failedSends());
-        metrics.counter(
-                "mandate_peer_frames_damaged_total",
-                "Frames from other nodes that did not match their checksums.",
-                Labels.NONE,
-                peers::damagedFrames);
     }
 
     private void addServer(RaftHost host) {
@@ -87,11 +69,6 @@ public final class EtcdMetrics {
                         "server_id",
                         Long.toHexString(host.replicas().get(0).status().memberId())),
                 () -> 1);
-        metrics.counter(
-                "etcd_server_heartbeat_send_failures_total",
-                "Heartbeats that a leader on this node failed to send.",
-                Labels.NONE,
-                host.transportMeters()::failedHeartbeats);
         metrics.counter(
                 "mandate_damaged_files_total",
                 "Times that this node found damage in its files while it ran.",
@@ -117,15 +94,15 @@ public final class EtcdMetrics {
                 "Durations of fsync of the log, which all groups share.",
                 Labels.NONE,
                 host.logForces());
-        metrics.histograms(
-                "etcd_network_peer_round_trip_time_seconds",
-                "Round-trip times of a leader's heartbeats.",
-                "To",
-                () -> host.roundTrips().entrySet().stream()
-                        .collect(Collectors.toMap(member -> Long.toHexString(member.getKey()), Map.Entry::getValue)));
+        // The log is the only store that a write waits for, so a slow disk must raise the alert on etcd's backend too.
+        metrics.histogram(
+                "etcd_disk_backend_commit_duration_seconds",
+                "Durations of fsync of the log, which takes the place of the backend.",
+                Labels.NONE,
+                host.logForces());
     }
 
-    private void addGroup(RaftReplica replica, MembershipService members, long quotaBytes, Labels labels) {
+    private void addGroup(RaftReplica replica, MembershipService members, Quota quota, Labels labels) {
         metrics.gauge(
                 "etcd_server_has_leader",
                 "Whether a leader is known.",
@@ -166,7 +143,11 @@ public final class EtcdMetrics {
                 "The applied index.",
                 labels,
                 () -> replica.status().appliedIndex());
-        metrics.gauge("etcd_server_quota_backend_bytes", "The space quota.", labels, () -> quotaBytes);
+        metrics.gauge(
+                "etcd_server_quota_backend_bytes",
+                "The size of the data at which writes are refused.",
+                labels,
+                quota::limitBytes);
         metrics.gauge(
                 "etcd_server_snapshot_apply_in_progress_total",
                 "Whether a snapshot is being loaded.",
@@ -219,9 +200,15 @@ public final class EtcdMetrics {
                 "The size of the data, including history.",
                 labels,
                 () -> replica.keyspace().sizeBytes());
+        // In etcd history is in use, and the difference is what a defragmentation would free.
         metrics.gauge(
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
-                "The size of the data, without superseded data.",
+                "The size of the data, including history: no space is fragmented.",
+                labels,
+                () -> replica.keyspace().sizeBytes());
+        metrics.gauge(
+                "mandate_size_without_history_bytes",
+                "The size of the data that a compaction would leave.",
                 labels,
                 () -> replica.keyspace().sizeInUseBytes());
         metrics.gauge(

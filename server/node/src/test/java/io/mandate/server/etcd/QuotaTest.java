@@ -34,6 +34,23 @@ class QuotaTest {
     }
 
     @Test
+    void theLimitThatAlertsSeeIsReachedWhenTheHeapIsFullBeforeTheQuota() {
+        try (EtcdApiFixture api = smallNode()) {
+            assertThat(api.api.quota(0).limitBytes()).isEqualTo(SHARE_BYTES);
+            api.kv().put(put("a", "x".repeat(SHARE_BYTES / 3)));
+            LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 1_000; i++) {
+                            api.lease().leaseGrant(grant);
+                        }
+                    })
+                    .hasMessageContaining(NO_SPACE);
+            long limitBytes = api.api.quota(0).limitBytes();
+            assertThat(api.replica.keyspace().sizeBytes()).isBetween(limitBytes * 95 / 100, limitBytes);
+        }
+    }
+
+    @Test
     void leasesCount() {
         try (EtcdApiFixture api = smallNode()) {
             assertThatThrownBy(() -> {

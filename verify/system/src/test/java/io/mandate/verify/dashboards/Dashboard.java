@@ -32,7 +32,7 @@ record Dashboard(List<String> queries) {
             + "|\\b(by|without|on|ignoring|group_left|group_right)\\s*\\([^)]*\\)"
             + "|\\w+\\b(?=\\s*(\\(|by\\b|without\\b))|\\b(and|or|unless|bool|offset|group_left|group_right|up)\\b");
 
-    private static final Pattern ALERT = Pattern.compile("expr: (.+) (?:>|==) \\d+");
+    private static final Pattern ALERT = Pattern.compile("expr: (.+) (?:>|<|==) \\d+");
 
     private static final Pattern NAME = Pattern.compile("\\b[a-zA-Z_][\\w:]*");
 
@@ -47,12 +47,15 @@ record Dashboard(List<String> queries) {
                         .toList());
     }
 
-    /** The left sides of the comparisons in the alert rules, which have a value also while no alert fires. */
-    static Dashboard ofAlerts() throws IOException {
-        return new Dashboard(ALERT.matcher(Files.readString(Path.of("../../deploy/grafana/alerts.yaml")))
-                .results()
-                .map(rule -> rule.group(1))
-                .toList());
+    /** The left sides of the comparisons in a group of alert rules, which have a value also while no alert fires. */
+    static Dashboard ofAlerts(String group) throws IOException {
+        String rules = Stream.of(Files.readString(Path.of("../../deploy/grafana/alerts.yaml"))
+                        .split("- name: ", -1))
+                .filter(part -> part.startsWith(group))
+                .findFirst()
+                .orElseThrow();
+        return new Dashboard(
+                ALERT.matcher(rules).results().map(rule -> rule.group(1)).toList());
     }
 
     private static Stream<String> queriesIn(String name, JsonElement value) {

@@ -46,6 +46,7 @@ class DashboardsTest {
                 Prometheus prometheus = Prometheus.scraping(cluster.endpoints(), directory)) {
             cluster.start();
             Dashboard.read("nodes.json").assertAnsweredBy(prometheus, () -> write(cluster));
+            Dashboard.ofAlerts("mandate-nodes").assertAnsweredBy(prometheus, () -> {});
             assertThat(prometheus.answers("mandate_leases{group=\"2\"}"))
                     .as("a query that finds nothing")
                     .isFalse();
@@ -92,7 +93,7 @@ class DashboardsTest {
                     .schedule(Schedule.fixedRate(Schedule.PERIOD_MIN))
                     .name("tick")
                     .start((term, slot) -> {});
-            Dashboard.ofAlerts().assertAnsweredBy(prometheus, () -> {});
+            Dashboard.ofAlerts("mandate-applications").assertAnsweredBy(prometheus, () -> {});
             Dashboard.read("clients.json")
                     .assertAnsweredBy(prometheus, () -> billing.lead().join().close());
         } finally {

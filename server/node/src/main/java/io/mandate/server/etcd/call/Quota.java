@@ -86,6 +86,21 @@ public final class Quota implements StateMachineListener {
         return reserved;
     }
 
+    /**
+     * The size of the data at which writes are refused: the quota, or less if leases or small keys fill the heap first.
+     * An alert on the quota then comes before the alarm, whichever bound is reached.
+     */
+    public long limitBytes() {
+        Keyspace keyspace = replica.keyspace();
+        long sizeBytes = keyspace.sizeBytes();
+        long inMemory = Math.min(shareBytes - besideBytes(keyspace), sizeBytes + heapBytesMax - heapBytes(keyspace));
+        return Math.min(quotaBytes, Math.max(sizeBytes, inMemory));
+    }
+
+    private static long besideBytes(Keyspace keyspace) {
+        return (long) LEASE_BYTES * keyspace.leaseCount() + keyspace.keyPaddingBytes();
+    }
+
     private boolean exceeds(Keyspace keyspace, long moreBytes, int requestBytes) {
         return keyspace.sizeInQuotaBytes() + moreBytes > quotaBytes
                 || exceedsMemory(keyspace, moreBytes)
@@ -113,8 +128,7 @@ public final class Quota implements StateMachineListener {
      * all else, and the tombstones that a delete of the smallest keys would need, they may take half as much again.
      */
     private boolean exceedsMemory(Keyspace keyspace, long moreBytes) {
-        long besideBytes = (long) LEASE_BYTES * keyspace.leaseCount() + keyspace.keyPaddingBytes();
-        return keyspace.sizeInQuotaBytes() + besideBytes + moreBytes > shareBytes
+        return keyspace.sizeInQuotaBytes() + besideBytes(keyspace) + moreBytes > shareBytes
                 || heapBytes(keyspace) + moreBytes > heapBytesMax;
     }
 

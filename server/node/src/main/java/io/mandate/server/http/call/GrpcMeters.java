@@ -1,5 +1,7 @@
 package io.mandate.server.http.call;
 
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -8,15 +10,20 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.mandate.server.meter.GoNames;
+import io.mandate.server.meter.Histogram;
 import io.mandate.server.meter.Labels;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
+import io.netty.handler.codec.http2.Http2Exception;
+import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -30,18 +37,24 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcMeters extends ServerStreamTracer.Factory {
     private static final ServerStreamTracer UNCOUNTED = new ServerStreamTracer() {};
 
+    private static final Status.Code[] CODES = Status.Code.values();
+
+    /** A client's deadline passes before the server's, by the time that its request has waited. */
+    private static final long DEADLINE_SLACK_MILLIS = 250;
+
     private final Map<String, MethodMeters> methods = new HashMap<>();
     private final LongAdder receivedBytes;
     private final LongAdder sentBytes;
 
     private final Refusals refusals;
 
-    public GrpcMeters(List<ServerServiceDefinition> services, TextMetrics metrics, Refusals refusals) {
+    /** @param timed whether the durations of calls are measured, which costs each call two readings of the clock */
+    public GrpcMeters(List<ServerServiceDefinition> services, TextMetrics metrics, Refusals refusals, boolean timed) {
         this.refusals = refusals;
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 MethodDescriptor<?, ?> descriptor = method.getMethodDescriptor();
-                methods.put(descriptor.getFullMethodName(), new MethodMeters(descriptor, metrics));
+                methods.put(descriptor.getFullMethodName(), new MethodMeters(descriptor, metrics, timed));
             }
         }
         receivedBytes = metrics.counter(
@@ -70,10 +83,13 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
 
     private final class CallTracer extends ServerStreamTracer {
         private final MethodMeters method;
+        private final long startNanos;
         private @Nullable SocketAddress from;
+        private @Nullable Deadline deadline;
 
         CallTracer(MethodMeters method) {
             this.method = method;
+            this.startNanos = method.durations == null ? 0 : System.nanoTime();
             method.started.increment();
         }
 
@@ -99,7 +115,14 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status status) {
-            method.handled(status.getCode()).increment();
+            if (status.isOk()) {
+                method.succeeded.increment();
+            } else {
+                method.failed.incrementAndGet(codeOf(status).ordinal());
+            }
+            if (method.durations != null) {
+                method.durations.observeNanos(System.nanoTime() - startNanos);
+            }
             // gRPC's own refusals have no other mark; those of the services begin with "etcdserver" or "mandate".
             if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
                     && String.valueOf(status.getDescription())
@@ -109,44 +132,81 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
             }
         }
 
+        /**
+         * A client ends a call by a cancellation, its deadline or the end of its connection, and several of these race.
+         * The server has failed only if a single answer did not come before the deadline.
+         */
+        private Status.Code codeOf(Status status) {
+            if (!isEndedByClient(status)) {
+                return status.getCode();
+            }
+            boolean overdue = deadline != null && deadline.timeRemaining(TimeUnit.MILLISECONDS) < DEADLINE_SLACK_MILLIS;
+            return method.unary && (overdue || status.getCode() == Status.Code.DEADLINE_EXCEEDED)
+                    ? Status.Code.DEADLINE_EXCEEDED
+                    : Status.Code.CANCELLED;
+        }
+
         @Override
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
             from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+            deadline = Context.current().getDeadline();
         }
     }
 
-    /** The counters of one method. */
+    /** gRPC reports the loss of a connection as UNAVAILABLE, UNKNOWN or INTERNAL, which look like the server's. */
+    private static boolean isEndedByClient(Status status) {
+        String description = String.valueOf(status.getDescription());
+        if (description.startsWith("etcdserver") || description.startsWith("mandate")) {
+            return false;
+        }
+        return status.getCode() == Status.Code.CANCELLED
+                || status.getCode() == Status.Code.DEADLINE_EXCEEDED
+                || status.getCause() instanceof IOException
+                || status.getCause() instanceof Http2Exception
+                || description.startsWith("connection terminated");
+    }
+
+    /** The meters of one method. */
     private static final class MethodMeters {
         private final MethodDescriptor<?, ?> method;
-        private final TextMetrics metrics;
+        private final boolean unary;
         private final LongAdder started;
         private final LongAdder received;
         private final LongAdder sent;
-        private final Map<Status.Code, LongAdder> handled = new ConcurrentHashMap<>();
+        private final LongAdder succeeded = new LongAdder();
 
-        MethodMeters(MethodDescriptor<?, ?> method, TextMetrics metrics) {
+        /** By the ordinal of the code. */
+        private final AtomicLongArray failed = new AtomicLongArray(CODES.length);
+
+        /** Null if calls are not timed. */
+        private final @Nullable Histogram durations;
+
+        MethodMeters(MethodDescriptor<?, ?> method, TextMetrics metrics, boolean timed) {
             this.method = method;
-            this.metrics = metrics;
+            this.unary = method.getType() == MethodDescriptor.MethodType.UNARY;
             Labels labels = labels(Labels.NONE, method);
             this.started = metrics.counter("grpc_server_started_total", "Calls begun.", labels);
             this.received = metrics.counter("grpc_server_msg_received_total", "Messages received.", labels);
             this.sent = metrics.counter("grpc_server_msg_sent_total", "Messages sent.", labels);
+            metrics.counters("grpc_server_handled_total", "Calls ended, by their status.", this::handled);
+            this.durations = timed ? Histogram.of(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10) : null;
+            if (durations != null) {
+                metrics.histogram("grpc_server_handling_seconds", "Durations of calls.", labels, durations);
+            }
         }
 
         /**
-         * The counter of a status code, created at its first use: there are 17 codes, and most methods return two or
-         * three.
+         * Every code has a series from the start: a rate misses the calls with which a series appears, and the number
+         * of open streams is a difference, which needs both sides.
          */
-        LongAdder handled(Status.Code code) {
-            @Nullable LongAdder known = handled.get(code);
-            return known != null
-                    ? known
-                    : handled.computeIfAbsent(
-                            code,
-                            unseen -> metrics.counter(
-                                    "grpc_server_handled_total",
-                                    "Calls ended, by their status.",
-                                    labels(Labels.of("grpc_code", GoNames.of(code.name())), method)));
+        private Map<Labels, Long> handled() {
+            Map<Labels, Long> series = new LinkedHashMap<>();
+            for (Status.Code code : CODES) {
+                series.put(
+                        labels(Labels.of("grpc_code", GoNames.of(code.name())), method),
+                        code == Status.Code.OK ? succeeded.sum() : failed.get(code.ordinal()));
+            }
+            return series;
         }
     }
 }

@@ -89,6 +89,7 @@ public final class ClientPort implements AutoCloseable {
      * @param ownVersion the version of Mandate
      * @param origins those whose pages may call the port (CORS), or "*"
      * @param answersWait whether the services wait for the memory of answers that clients have not read
+     * @param timesCalls whether the metrics have the durations of calls
      */
     public record Content(
             List<ServerServiceDefinition> services,
@@ -99,7 +100,8 @@ public final class ClientPort implements AutoCloseable {
             String ownVersion,
             Set<String> origins,
             Refusals refusals,
-            BooleanSupplier answersWait) {
+            BooleanSupplier answersWait,
+            boolean timesCalls) {
         public Content {
             services = List.copyOf(services);
             replicas = List.copyOf(replicas);
@@ -141,7 +143,8 @@ public final class ClientPort implements AutoCloseable {
                 PortMemory.of(content.replicas().get(0).memory(), content.refusals(), content.answersWait());
         PortLimits limits = wanted.within(memory.budget());
         OpenConnections connections = new OpenConnections(limits.connectionsMax(), content.metrics());
-        GrpcMeters meters = new GrpcMeters(content.services(), content.metrics(), content.refusals());
+        GrpcMeters meters =
+                new GrpcMeters(content.services(), content.metrics(), content.refusals(), content.timesCalls());
         JsonGateway gateway = new JsonGateway(content.services(), meters, content.messageBytesMax(), memory);
         HttpConnection.Site site = new HttpConnection.Site(
                 Pages.byPath(content.replicas(), content.metrics(), content.etcdVersion(), content.ownVersion()),

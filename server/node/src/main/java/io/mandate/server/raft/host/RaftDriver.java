@@ -2,12 +2,12 @@ package io.mandate.server.raft.host;
 
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Message;
-import io.mandate.raft.Message.AppendResponse;
 import io.mandate.server.log.DamagedLogException;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.loop.Stalls;
 import io.mandate.server.loop.Watched;
 import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.MembershipService;
@@ -27,6 +27,7 @@ import io.mandate.server.raft.placement.LeaderPlacement;
 import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
+import io.mandate.server.raft.transport.TransportMeters;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -76,6 +77,10 @@ public final class RaftDriver {
     private final ChangeCoordinator changes;
     private final LeaderPlacement placement;
     private final Scrub scrub;
+    private final TransportMeters meters;
+
+    /** A leader takes a turn in each heartbeat interval. As in etcd, its heartbeats are late after two. */
+    private final long lateNanos;
 
     // Only the loop uses what follows.
 
@@ -89,6 +94,7 @@ public final class RaftDriver {
 
     private @Nullable Future<?> timer;
     private long timerNanos;
+    private long turnNanos;
 
     /** Null until {@link #drain} is called. */
     private @Nullable CompletableFuture<Void> drained;
@@ -120,7 +126,9 @@ public final class RaftDriver {
         this.changes = new ChangeCoordinator(options, network, tasks, groups, probe, reconciler);
         this.placement = new LeaderPlacement(self, network, tasks, groups, probe);
         this.scrub = new Scrub(tasks, background, groups);
-        PeerFrames outgoing = new PeerFrames(network, loop);
+        this.meters = network.meters();
+        this.lateNanos = TimeUnit.MILLISECONDS.toNanos(2 * options.settings().heartbeatMillis());
+        PeerFrames outgoing = new PeerFrames(network);
         this.frames = outgoing;
         long sampleNanosMax =
                 TimeUnit.MILLISECONDS.toNanos(2 * options.settings().electionTimeoutMillis());
@@ -274,9 +282,7 @@ public final class RaftDriver {
                 throw new TransportException("a message to a group beyond " + (groups.size() - 1));
             }
             Message message = MessageCodec.read(from, self, frame, versions);
-            if (message instanceof AppendResponse response) {
-                frames.answered(response, nowNanos);
-            } else if (message instanceof Message.Reminder reminder) {
+            if (message instanceof Message.Reminder reminder) {
                 tasks.handle(() -> recoverIfRefuted(groups.get(group), reminder, nowNanos));
             }
             if (!detector.isCongested() || replicas.get(group).leads()) {
@@ -289,8 +295,13 @@ public final class RaftDriver {
     /** All groups share the disk, so a proof in one that it has gone back in time holds for all. */
     private void recoverIfRefuted(RaftGroup reminded, Message.Reminder reminder, long nowNanos) {
         if (reminded.core().isRefutedBy(reminder)) {
+            tasks.repairs().add(Repairs.Kind.OLDER_DISK);
             groups.forEach(group -> group.core().beginRecovery(nowNanos));
         }
+    }
+
+    Repairs repairs() {
+        return tasks.repairs();
     }
 
     // A turn.
@@ -304,6 +315,10 @@ public final class RaftDriver {
 
     private void turn(SegmentLog opened) {
         long nowNanos = loop.nanoTime();
+        if (nowNanos - turnNanos > lateNanos) {
+            replicas.stream().filter(RaftReplica::leads).forEach(replica -> meters.heartbeatsLate());
+        }
+        turnNanos = nowNanos;
         detector.tick(nowNanos);
         groups.forEach(group -> group.begin(nowNanos));
         takeSteps(opened, nowNanos);

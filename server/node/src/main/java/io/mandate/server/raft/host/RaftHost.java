@@ -11,6 +11,7 @@ import io.mandate.server.loop.WatchedExecutor;
 import io.mandate.server.loop.WorkerPools;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Histogram;
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.MembershipService;
@@ -20,6 +21,7 @@ import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.identity.DiskRepair;
+import io.mandate.server.raft.identity.DurableProperties;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.identity.InitialClusterCheck;
 import io.mandate.server.raft.identity.JoinHandshake;
@@ -62,6 +64,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
+
+    private static final String REPAIRS = "repairs";
 
     private static final long HAND_OVER_MILLIS_MAX = 1_500;
 
@@ -145,8 +149,10 @@ public final class RaftHost implements AutoCloseable {
      * @throws DamagedFileException if the cluster has not agreed; the files are unchanged then
      */
     public static RaftHost repaired(ReplicaOptions options, DamagedFileException damage) {
-        return new RaftHost(
+        RaftHost host = new RaftHost(
                 options, Identity.repair(options, damage), PeerVersions.SUPPORTED, MemoryBudget.ofThisJvm());
+        host.repairs().add(Repairs.Kind.DAMAGED_DISK);
+        return host;
     }
 
     private RaftHost(ReplicaOptions given, Identity identity, PeerVersions versions, MemoryBudget memory) {
@@ -174,6 +180,9 @@ public final class RaftHost implements AutoCloseable {
                 logWriter,
                 RandomGenerator.of("L64X128MixRandom"),
                 memory);
+        if (identity.replacesLostDisk()) {
+            driver.repairs().add(Repairs.Kind.EMPTY_DISK);
+        }
         admission.consult(driver.peers());
         driver.watch("snapshots", StallDetector.Duty.BACKGROUND, watchedBackground);
         driver.watch("peer-events", StallDetector.Duty.PEERS, transport.events());
@@ -207,6 +216,21 @@ public final class RaftHost implements AutoCloseable {
     /** How often this node has found damage in its files while it ran. */
     public long damageFound() {
         return driver.scrub().damageFound();
+    }
+
+    /** What this node has repaired by itself since it was opened. */
+    public Repairs repairs() {
+        return driver.repairs();
+    }
+
+    /** The history of repairs. It only informs, so a damaged one counts as empty. */
+    public Map<String, String> storedRepairs() {
+        return DurableProperties.readIfWhole(options.dataDirectory().resolve(REPAIRS));
+    }
+
+    /** Replaces the history of repairs. It waits for an fsync. */
+    public void storeRepairs(Map<String, String> history) {
+        DurableProperties.write(options.dataDirectory().resolve(REPAIRS), history);
     }
 
     /** How often this node has checked all its files. */
@@ -285,11 +309,6 @@ public final class RaftHost implements AutoCloseable {
         return logForces;
     }
 
-    /** The round-trip times of heartbeats to the other members, in seconds, by member id. */
-    public Map<Long, Histogram> roundTrips() {
-        return transport.meters().roundTrips();
-    }
-
     public TransportMeters transportMeters() {
         return transport.meters();
     }
@@ -362,6 +381,9 @@ public final class RaftHost implements AutoCloseable {
         identity.beginInitializing();
         SegmentLog opened = openLog();
         log = opened;
+        if (opened.hadTornWrite()) {
+            repairs().add(Repairs.Kind.TORN_WRITE);
+        }
         identity.initialize();
         Configuration initial = identity.isBootstrapped() ? Members.initialConfiguration(options) : Configuration.EMPTY;
         driver.scrub().include(identity.files());

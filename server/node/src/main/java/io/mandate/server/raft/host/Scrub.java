@@ -54,13 +54,14 @@ final class Scrub {
     private final LoopTasks loop;
     private final Executor background;
     private final List<RaftGroup> groups;
-    private final FoundDamage damage = new FoundDamage();
+    private final FoundDamage damage;
     private final AtomicLong passes = new AtomicLong();
     private volatile List<SmallFile> smallFiles = List.of();
     private volatile boolean stopped;
 
     Scrub(LoopTasks loop, Executor background, List<RaftGroup> groups) {
         this.loop = loop;
+        this.damage = new FoundDamage(loop.repairs());
         this.background = background;
         this.groups = groups;
     }

@@ -4,6 +4,7 @@ import io.mandate.server.loop.Stall;
 import io.mandate.server.loop.StallTimer;
 import io.mandate.server.loop.Stalls;
 import io.mandate.server.loop.Watched;
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.group.RaftGroup;
@@ -238,6 +239,9 @@ final class StallDetector {
         refusalOfWrites = null;
         refusalOfReads = null;
         parts.forEach(this::report);
+        if (withdrawn && !withdrew) {
+            loop.repairs().add(Repairs.Kind.GAVE_WAY);
+        }
         if (withdrawn != withdrew) {
             LOG.info(withdrawn ? "withdrawn cause=\"a majority without this node is not stalled\"" : "rejoined");
         }

@@ -73,6 +73,11 @@ public final class ClusterJoin {
 
     private ClusterJoin() {}
 
+    /** The request for the place of a disk. If another disk had that place, the node gets the id of the request. */
+    static MemberRequest request(ReplicaOptions options, UUID disk) {
+        return MemberRequest.join(options.peerUrl(options.ownAddress()), disk);
+    }
+
     /**
      * Returns the cluster, in whose members this disk has an id.
      *
@@ -80,7 +85,7 @@ public final class ClusterJoin {
      * @throws UncheckedIOException if the address for the other members is in use, perhaps by the node that has this
      *     place now
      */
-    static MemberResponse ask(ReplicaOptions options, UUID disk) {
+    static MemberResponse ask(ReplicaOptions options, MemberRequest join) {
         List<InetSocketAddress> others = options.peers().entrySet().stream()
                 .filter(member -> member.getKey() != options.memberId())
                 .map(Map.Entry::getValue)
@@ -89,11 +94,12 @@ public final class ClusterJoin {
             throw new IdentityException("--initial-cluster-state existing needs the members of the cluster in"
                     + " --initial-cluster, and it has only this node");
         }
-        return ask(options, disk, others, MILLIS_MAX);
+        return ask(options, join, others, MILLIS_MAX);
     }
 
-    /** As {@link #ask(ReplicaOptions, UUID)}, of the members at these addresses, and with this timeout. */
-    static MemberResponse ask(ReplicaOptions options, UUID disk, List<InetSocketAddress> others, long millisMax) {
+    /** As {@link #ask(ReplicaOptions, MemberRequest)}, of the members at these addresses, and with this timeout. */
+    static MemberResponse ask(
+            ReplicaOptions options, MemberRequest join, List<InetSocketAddress> others, long millisMax) {
         EventLoopGroup loops =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("join", true), NioIoHandler.newFactory());
         try (ServerSocket reserved = new ServerSocket()) {
@@ -102,12 +108,11 @@ public final class ClusterJoin {
             reserved.bind(new InetSocketAddress(
                     options.listenAddress().getHostString(),
                     options.listenAddress().getPort()));
-            String ownUrl = options.peerUrl(options.ownAddress());
             LOG.info(
                     "joining peer-url={} members={}",
-                    ownUrl,
+                    join.peerUrl(),
                     others.stream().map(options::peerUrl).toList());
-            byte[] request = new Request(options.settings().groups(), MemberRequest.join(ownUrl, disk)).encode();
+            byte[] request = new Request(options.settings().groups(), join).encode();
             return ask(loops, others, options, request, millisMax);
         } catch (IOException failed) {
             throw new UncheckedIOException(

@@ -5,6 +5,7 @@ import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.MemberResponse;
@@ -59,6 +60,8 @@ public final class Identity implements AutoCloseable {
     /** Whether the files exist. Until then the node takes no part in Raft. */
     private boolean initialized;
 
+    private boolean replacesLostDisk;
+
     /** @param options with the ids that this disk has, and the members that it knew first */
     private Identity(
             ReplicaOptions options, UUID incarnation, boolean fresh, boolean bootstrapped, FileChannel lockFile) {
@@ -100,7 +103,8 @@ public final class Identity implements AutoCloseable {
         UUID incarnation = UUID.randomUUID();
         return locked(options.dataDirectory(), lockFile -> {
             MemberResponse cluster = new DiskRepair(options, damage)
-                    .run(others -> ClusterJoin.ask(options, incarnation, others, DiskRepair.MILLIS_MAX));
+                    .run(others -> ClusterJoin.ask(
+                            options, ClusterJoin.request(options, incarnation), others, DiskRepair.MILLIS_MAX));
             return new Identity(placeIn(cluster, options, incarnation), incarnation, true, false, lockFile);
         });
     }
@@ -162,10 +166,14 @@ public final class Identity implements AutoCloseable {
                 requireNoData(directory);
             }
             UUID incarnation = UUID.randomUUID();
-            ReplicaOptions place = options.joinExisting()
-                    ? placeIn(ClusterJoin.ask(options, incarnation), options, incarnation)
-                    : options;
-            return new Identity(place, incarnation, true, !options.joinExisting(), lockFile);
+            if (!options.joinExisting()) {
+                return new Identity(options, incarnation, true, true, lockFile);
+            }
+            MemberRequest join = ClusterJoin.request(options, incarnation);
+            ReplicaOptions place = placeIn(ClusterJoin.ask(options, join), options, incarnation);
+            Identity joined = new Identity(place, incarnation, true, false, lockFile);
+            joined.replacesLostDisk = place.memberId() == join.id();
+            return joined;
         }
         NewerDisk.requireUnmarked(directory);
         DirectoryFormat.require(directory, found);
@@ -303,6 +311,11 @@ public final class Identity implements AutoCloseable {
     /** Whether the directory was empty when it was opened. */
     public boolean isFresh() {
         return fresh;
+    }
+
+    /** Whether the directory was empty, and has just taken the place of a member that had another disk. */
+    public boolean replacesLostDisk() {
+        return replacesLostDisk;
     }
 
     /** Must be called before the log of a fresh directory is created, so that a crash leaves the directory fresh. */

@@ -1,6 +1,7 @@
 package io.mandate.server.raft.loop;
 
 import io.mandate.server.loop.Stalls;
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.NodeLoop;
 import io.mandate.server.raft.ReplicationException;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ public final class LoopTasks {
     private final LoopEvents events;
     private final CompletableFuture<String> failure = new CompletableFuture<>();
     private final Stalls stalls = new Stalls();
+    private final Repairs repairs = new Repairs();
     private final AtomicBoolean woken = new AtomicBoolean();
     private volatile Runnable turn = () -> {};
     private volatile Runnable afterFailure = () -> {};
@@ -48,6 +50,11 @@ public final class LoopTasks {
     public void attach(Runnable nextTurn, Runnable failed) {
         turn = nextTurn;
         afterFailure = failed;
+    }
+
+    /** What the node has repaired by itself. */
+    public Repairs repairs() {
+        return repairs;
     }
 
     /** The time of the loop's monotonic clock. */

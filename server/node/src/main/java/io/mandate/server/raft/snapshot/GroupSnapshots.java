@@ -72,7 +72,7 @@ public final class GroupSnapshots {
     private final SnapshotFiles files;
     private final SnapshotSender sender;
     private final LeaderSnapshots ofLeaders;
-    private final FoundDamage damage = new FoundDamage();
+    private final FoundDamage damage;
 
     /** The indexes of the latest snapshots, up to {@link #CATCHING_UP_SNAPSHOTS_MAX}. */
     private final Deque<Long> saved = new ArrayDeque<>();
@@ -114,6 +114,7 @@ public final class GroupSnapshots {
         this.self = options.memberId();
         this.network = network;
         this.loop = loop;
+        this.damage = new FoundDamage(loop.repairs());
         this.background = background;
         this.snapshotCount = options.settings().snapshotCount();
         this.entriesMax = Math.max(

@@ -43,7 +43,7 @@ final class PeerEndpoint {
     /** How long each step of closing the transport waits for the event loop. */
     static final long CLOSE_MILLIS_MAX = 1_000;
 
-    /** The kind of call that the transport answers itself, to show that a connection works. */
+    /** The kind of call that the transport answers itself, to show that a connection works, and how quickly. */
     static final int PING = 0;
 
     /** The destination of a call. */
@@ -140,7 +140,7 @@ final class PeerEndpoint {
         receiver.receive(from, messages);
     }
 
-    void handleCall(Channel channel, int kind, long callId, ByteBuf frame) {
+    void handleCall(Channel channel, int kind, long callId, ByteBuf frame, TransportMeters.Peer caller) {
         if (frame.readableBytes() < Frame.GROUP_BYTES) {
             throw new TransportException("a call of kind " + kind + " without a group");
         }
@@ -162,7 +162,7 @@ final class PeerEndpoint {
             ByteBuf sent = response == null
                     ? failureFrame(channel, callId, failure)
                     : responseFrame(channel, kind, callId, response);
-            meters.sentBytes.add(sent.readableBytes());
+            caller.sentBytes.add(sent.readableBytes());
             channel.writeAndFlush(sent);
         });
     }

@@ -56,9 +56,16 @@ final class PeerLink {
      */
     private static final int WELCOME_MILLIS_MAX = 5_000;
 
+    /** Pings measure the round trip, and give an idle connection responses. */
+    private static final int PING_INTERVAL_MILLIS = 1_000;
+
+    /** No call has this id. */
+    private static final long PING_ID = 0;
+
     /**
-     * After so long without a response the other node is pinged, and after as long again the connection is replaced.
-     * TCP alone keeps a connection to a host that is gone for a quarter of an hour, and retries only every two minutes.
+     * After twice so long without a response the connection is replaced: the first time may have passed while this node
+     * stood still. TCP alone keeps a connection to a host that is gone for a quarter of an hour, and retries only every
+     * two minutes.
      */
     private static final int SILENCE_MILLIS_MAX = 5_000;
 
@@ -72,6 +79,7 @@ final class PeerLink {
 
     private final PeerEndpoint endpoint;
     private final long member;
+    private final TransportMeters.Peer meters;
 
     /** Tried in turn. */
     private volatile List<InetSocketAddress> addresses;
@@ -93,6 +101,7 @@ final class PeerLink {
     PeerLink(PeerEndpoint endpoint, long member, List<InetSocketAddress> addresses) {
         this.endpoint = endpoint;
         this.member = member;
+        this.meters = endpoint.meters().add(member);
         this.addresses = addresses;
         this.peer = name(addresses.get(0));
     }
@@ -189,12 +198,12 @@ final class PeerLink {
     boolean send(ByteBuf messages) {
         Channel channel = establishedChannel;
         if (channel == null || !channel.isWritable()) {
-            endpoint.meters().failedSends.increment();
+            meters.failedSends.increment();
             messages.release();
             return false;
         }
         Frame.finish(messages);
-        endpoint.meters().sentBytes.add(messages.readableBytes());
+        meters.sentBytes.add(messages.readableBytes());
         channel.writeAndFlush(messages, channel.voidPromise());
         return true;
     }
@@ -202,13 +211,13 @@ final class PeerLink {
     CompletableFuture<byte[]> call(int group, int kind, byte[] request, long timeoutMillis) {
         Channel channel = establishedChannel;
         if (channel == null || !channel.isWritable() || pending.size() >= CALLS_MAX) {
-            endpoint.meters().failedSends.increment();
+            meters.failedSends.increment();
             return CompletableFuture.failedFuture(new TransportException(
                     channel == null ? "not connected to " + peer : "too much is waiting to be sent to " + peer, true));
         }
         long id = nextCallId.incrementAndGet();
         ByteBuf frame = Frame.call(channel.alloc(), kind, id, group, request);
-        endpoint.meters().sentBytes.add(frame.readableBytes());
+        meters.sentBytes.add(frame.readableBytes());
         Future<?> timeout = endpoint.eventLoop()
                 .schedule(
                         () -> fail(id, peer + " did not answer within " + timeoutMillis + " ms"),
@@ -218,7 +227,7 @@ final class PeerLink {
         pending.put(id, new Call(response, timeout));
         channel.writeAndFlush(frame).addListener(result -> {
             if (!result.isSuccess()) {
-                endpoint.meters().failedSends.increment();
+                meters.failedSends.increment();
                 fail(id, "sending to " + peer + " failed: " + result.cause());
             }
         });
@@ -254,11 +263,8 @@ final class PeerLink {
 
         @Override
         protected void channelIdle(ChannelHandlerContext context, IdleStateEvent silence) {
-            if (silence.isFirst()) {
-                // No call has the id 0, so the response is only read.
-                context.channel().writeAndFlush(Frame.call(context.alloc(), PeerEndpoint.PING, 0, 0, new byte[0]));
-            } else {
-                LOG.info("peer-silent peer={} after-millis={}", peer, SILENCE_MILLIS_MAX);
+            if (!silence.isFirst()) {
+                LOG.info("peer-silent peer={} after-millis={}", peer, 2 * SILENCE_MILLIS_MAX);
                 context.close();
             }
         }
@@ -268,6 +274,8 @@ final class PeerLink {
         private final FrameDecoder decoder;
         private boolean welcomed;
         private boolean refused;
+        private boolean pinging;
+        private long pingNanos;
 
         ResponseReader(FrameDecoder decoder) {
             this.decoder = decoder;
@@ -291,7 +299,7 @@ final class PeerLink {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-            endpoint.meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
+            meters.receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
             byte kind = frame.readByte();
             int type = frame.readUnsignedByte();
             long id = frame.readLong();
@@ -309,7 +317,7 @@ final class PeerLink {
                 // Through the channel, so that the frame gets its checksums.
                 context.channel().writeAndFlush(Frame.begin(context.alloc(), Frame.KIND_PRESENT, 0, 0, 0));
             } else if (establishedChannel == context.channel()) {
-                handleResponse(kind, id, frame);
+                handleResponse(context.channel(), kind, id, frame);
             } else {
                 throw new TransportException("a frame of kind " + kind + " where none is expected");
             }
@@ -344,11 +352,27 @@ final class PeerLink {
                             failures = 0;
                             versions = hello.versions();
                             establishedChannel = channel;
+                            meters.connected = true;
+                            pingLater(channel);
                             channel.pipeline().addFirst(new SilenceDetector());
                             LOG.info("peer-connected peer={} versions={}", peer, hello.versions());
                             endpoint.notifyListeners(listener -> listener.connected(member));
                         }
                     }));
+        }
+
+        /** Only one ping is under way, so a response tells the round trip also if that is longer than the interval. */
+        private void pingLater(Channel channel) {
+            Runnable ping = () -> {
+                if (channel.isActive()) {
+                    ByteBuf frame = Frame.call(channel.alloc(), PeerEndpoint.PING, PING_ID, 0, new byte[0]);
+                    meters.sentBytes.add(frame.readableBytes());
+                    pinging = true;
+                    pingNanos = System.nanoTime();
+                    channel.writeAndFlush(frame);
+                }
+            };
+            channel.eventLoop().schedule(ping, PING_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         private void refuse(Channel channel, String reason) {
@@ -358,9 +382,15 @@ final class PeerLink {
             channel.close();
         }
 
-        private void handleResponse(byte kind, long id, ByteBuf frame) {
+        private void handleResponse(Channel channel, byte kind, long id, ByteBuf frame) {
             if (kind != Frame.KIND_RESPONSE && kind != Frame.KIND_FAILURE) {
                 throw new TransportException("a frame of kind " + kind + " where a response is expected");
+            }
+            if (id == PING_ID && pinging) {
+                pinging = false;
+                meters.roundTrips.observeNanos(System.nanoTime() - pingNanos);
+                pingLater(channel);
+                return;
             }
             Call call = pending.remove(id);
             if (call == null) {
@@ -381,6 +411,8 @@ final class PeerLink {
             boolean wasEstablished = establishedChannel == context.channel();
             if (wasEstablished) {
                 establishedChannel = null;
+                meters.connected = false;
+                meters.disconnections.increment();
                 pending.keySet().forEach(id -> fail(id, "connection to " + peer + " lost"));
                 LOG.info("peer-connection-lost peer={}", peer);
                 endpoint.notifyListeners(listener -> listener.connectionLost(member));

@@ -158,8 +158,18 @@ final class PeerPort {
         /** The answer to the latest {@link Frame#KIND_PRESENT}. */
         private CompletableFuture<Boolean> present = CompletableFuture.completedFuture(false);
 
+        private TransportMeters.Peer meters = endpoint.meters().unknown();
+
         RequestReader(FrameDecoder decoder) {
             this.decoder = decoder;
+        }
+
+        /** A new member may connect before this node has learnt of it. */
+        private TransportMeters.Peer meters() {
+            if (meters == endpoint.meters().unknown()) {
+                meters = endpoint.meters().of(member);
+            }
+            return meters;
         }
 
         @Override
@@ -177,7 +187,7 @@ final class PeerPort {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-            endpoint.meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
+            meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
             byte kind = frame.readByte();
             int type = frame.readUnsignedByte();
             long id = frame.readLong();
@@ -193,7 +203,7 @@ final class PeerPort {
             } else if (member != 0 && kind == Frame.KIND_MESSAGES) {
                 endpoint.received(member, frame);
             } else if (member != 0 && kind == Frame.KIND_CALL) {
-                endpoint.handleCall(context.channel(), type, id, frame);
+                endpoint.handleCall(context.channel(), type, id, frame, meters());
             } else if (member != 0 && kind == Frame.KIND_PRESENT) {
                 present.complete(true);
             } else {

@@ -82,7 +82,6 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     private PeerLink addLink(long member, List<InetSocketAddress> addresses) {
         PeerLink link = new PeerLink(endpoint, member, addresses);
         links.put(member, link);
-        endpoint.meters().add(member);
         return link;
     }
 

@@ -9,32 +9,74 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Metrics of peer connections. Thread-safe. */
 public final class TransportMeters {
-    final LongAdder sentBytes = new LongAdder();
-    final LongAdder receivedBytes = new LongAdder();
-    final LongAdder failedSends = new LongAdder();
+    /** The meters of one other member. A connection keeps them, so that no frame needs a look-up. */
+    public static final class Peer {
+        final LongAdder sentBytes = new LongAdder();
+        final LongAdder receivedBytes = new LongAdder();
+        final LongAdder failedSends = new LongAdder();
+        final LongAdder disconnections = new LongAdder();
+        final Histogram roundTrips = Histogram.exponential(0.0001, 2, 16);
+        volatile boolean connected;
+
+        private Peer() {}
+
+        public long sentBytes() {
+            return sentBytes.sum();
+        }
+
+        public long receivedBytes() {
+            return receivedBytes.sum();
+        }
+
+        /** The messages and calls that were dropped, because the member was not connected or did not keep up. */
+        public long failedSends() {
+            return failedSends.sum();
+        }
+
+        public boolean isConnected() {
+            return connected;
+        }
+
+        public long disconnections() {
+            return disconnections.sum();
+        }
+
+        /** The round-trip times of pings, in seconds. */
+        public Histogram roundTrips() {
+            return roundTrips;
+        }
+    }
+
     final LongAdder damagedFrames = new LongAdder();
-    final LongAdder failedHeartbeats = new LongAdder();
-    private final Map<Long, Histogram> roundTrips = new ConcurrentHashMap<>();
+    private final LongAdder lateHeartbeats = new LongAdder();
+    private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
+    private final Peer unknown = new Peer();
 
     /** @param others the members that are known first */
     public TransportMeters(Set<Long> others) {
         others.forEach(this::add);
     }
 
-    void add(long member) {
-        roundTrips.computeIfAbsent(member, added -> Histogram.exponential(0.0001, 2, 16));
+    Peer add(long member) {
+        return peers.computeIfAbsent(member, added -> new Peer());
     }
 
     void remove(long member) {
-        roundTrips.remove(member);
+        peers.remove(member);
     }
 
-    public long sentBytes() {
-        return sentBytes.sum();
+    Peer of(long member) {
+        return peers.getOrDefault(member, unknown);
     }
 
-    public long receivedBytes() {
-        return receivedBytes.sum();
+    /** The other members, by id. */
+    public Map<Long, Peer> peers() {
+        return Collections.unmodifiableMap(peers);
+    }
+
+    /** Has the bytes of nodes that are not known as members, as before a handshake. */
+    public Peer unknown() {
+        return unknown;
     }
 
     /** The frames of other nodes that did not match their checksums. */
@@ -42,25 +84,21 @@ public final class TransportMeters {
         return damagedFrames.sum();
     }
 
-    public long failedSends() {
-        return failedSends.sum();
+    /** A message was dropped because its receiver is not connected. That is no failure once it has been removed. */
+    public void sendFailed(long member) {
+        Peer peer = peers.get(member);
+        if (peer != null) {
+            peer.failedSends.increment();
+        }
     }
 
-    /**
-     * Heartbeats that a leader on this node could not send: the member was not connected, or the outbound buffer was
-     * full.
-     */
-    public long failedHeartbeats() {
-        return failedHeartbeats.sum();
+    /** Heartbeats that leaders on this node have sent more than an interval late. */
+    public long lateHeartbeats() {
+        return lateHeartbeats.sum();
     }
 
-    /** A leader on this node could not send a heartbeat. */
-    public void heartbeatFailed() {
-        failedHeartbeats.increment();
-    }
-
-    /** The round-trip times of heartbeats to the other members, in seconds, by member id. */
-    public Map<Long, Histogram> roundTrips() {
-        return Collections.unmodifiableMap(roundTrips);
+    /** A leader on this node is late with its heartbeats to all other members. */
+    public void heartbeatsLate() {
+        lateHeartbeats.add(peers.size());
     }
 }

@@ -194,7 +194,8 @@ class ClientPortTest {
                 "1",
                 Set.of(),
                 new Refusals(new TextMetrics()),
-                () -> false);
+                () -> false,
+                false);
         assertThatThrownBy(() -> ClientPort.start(List.of(new ClientPort.Address(port.address(), true, null)), content))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(String.valueOf(port.address().getPort()));

@@ -117,7 +117,8 @@ public final class PortFixture implements AutoCloseable {
                 "1.2.3",
                 origins,
                 new Refusals(metrics),
-                () -> false);
+                () -> false,
+                true);
         port = loop == null
                 ? ClientPort.start(addresses, content, limits)
                 : ClientPort.start(addresses, content, limits, loop, loop, List.of(loop));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.raft.Position;
 import io.mandate.server.LoggedLines;
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.Members;
@@ -131,6 +132,7 @@ class ForgetfulMemberTest {
             assertThat(TestCluster.readWhileLeadersMove(
                             cluster.start(1, false).replicas().get(0), "k"))
                     .isEqualTo("whole");
+            assertThat(cluster.host(1).repairs().count(Repairs.Kind.TORN_WRITE)).isOne();
         }
     }
 
@@ -160,6 +162,10 @@ class ForgetfulMemberTest {
                 logged.await("WARN member-went-back group=" + group + " member=" + older, 1);
                 logged.await("INFO log-complete-again group=" + group, 1);
             }
+            assertThat(cluster.host(older).repairs().count(Repairs.Kind.OLDER_DISK))
+                    .isPositive();
+            assertThat(cluster.host(other).repairs().count(Repairs.Kind.OLDER_DISK))
+                    .isZero();
             cluster.stop(other);
             cluster.put(1, "k", "counts again");
             assertThat(TestCluster.readWhileLeadersMove(cluster.get(older), "k"))

@@ -6,6 +6,7 @@ import static io.mandate.server.raft.host.TestCluster.readWhileLeadersMove;
 import static io.mandate.server.raft.snapshot.TestSnapshots.flipped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,6 +76,7 @@ class ScrubTest {
 
     private void assertHealed(int found) {
         assertThat(damageAfterAPass()).as("nothing more is found").isEqualTo(found);
+        assertThat(cluster.host(1).repairs().count(Repairs.Kind.DAMAGED_FILE)).isEqualTo(found);
         cluster.stop(1);
         cluster.start(1, false);
         assertThat(readWhileLeadersMove(cluster.get(1, 0), "key")).isEqualTo("v" + WRITES);

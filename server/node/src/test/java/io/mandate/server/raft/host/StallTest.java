@@ -16,10 +16,12 @@ import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.loop.Stall;
 import io.mandate.server.loop.WorkerLoop;
 import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
 import io.mandate.server.raft.group.RaftReplica;
+import io.mandate.server.raft.transport.TransportMeters;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +82,24 @@ class StallTest {
             eventually("the end of the stall", () -> stalled.stall().isEmpty());
             assertThat(TestCluster.read(stalled, "b")).isEqualTo("2");
             TestCluster.get(successor.moveLeader(id(stalled)));
+            assertThat(cluster.host(id(stalled)).repairs().count(Repairs.Kind.GAVE_WAY))
+                    .isPositive();
+        }
+    }
+
+    @Test
+    void aLeaderWhoseLoopStoodStillCountsLateHeartbeats() {
+        try (TestCluster cluster = cluster(3)) {
+            RaftReplica stalled = cluster.leader();
+            TransportMeters meters = cluster.host(id(stalled)).transportMeters();
+            CompletableFuture<Void> resumed = cluster.pause(id(stalled));
+            long before = meters.lateHeartbeats();
+            try {
+                successorOf(stalled, cluster);
+            } finally {
+                resumed.complete(null);
+            }
+            eventually("late heartbeats", () -> meters.lateHeartbeats() > before);
         }
     }
 

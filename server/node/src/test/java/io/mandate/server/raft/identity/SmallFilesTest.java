@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.FoundDamage;
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.ReplicaOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -144,7 +145,7 @@ class SmallFilesTest {
         file.write(Map.of());
         byte[] older = Files.readAllBytes(path);
         file.write(Map.of("2", "disk"));
-        FoundDamage found = new FoundDamage();
+        FoundDamage found = new FoundDamage(new Repairs());
         file.heal(found);
         assertThat(found.count()).isZero();
         for (byte[] wrong : List.of(older, new byte[0])) {

@@ -14,6 +14,7 @@ import io.mandate.server.files.FoundDamage;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
+import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.codec.EntryCodec;
 import io.mandate.server.raft.snapshot.StoredSnapshot.Origin;
@@ -33,7 +34,7 @@ class StartingSnapshotTest {
     @TempDir
     Path data;
 
-    private final FoundDamage found = new FoundDamage();
+    private final FoundDamage found = new FoundDamage(new Repairs());
     private SnapshotFiles files;
     private SegmentLog log;
     private StartingSnapshot start;

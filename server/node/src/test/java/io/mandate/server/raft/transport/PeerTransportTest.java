@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.mandate.server.Eventually;
 import io.mandate.server.FreePorts;
 import io.mandate.server.LoggedLines;
 import io.netty.buffer.ByteBuf;
@@ -373,6 +374,25 @@ class PeerTransportTest {
             logged.await("DEBUG peer-connection-broken from=" + peer(other.getLocalPort()), 1);
             assertThat(logged.all()).allMatch(line -> line.startsWith("DEBUG "));
         }
+    }
+
+    @Test
+    void bytesRoundTripsAndLossesAreCountedForTheirMember() throws Exception {
+        int port = FreePorts.one();
+        int clientPort = FreePorts.one();
+        PeerTransport server = transport(CLUSTER, port, clientPort);
+        PeerTransport client = transport(CLUSTER, clientPort, port);
+        TransportMeters.Peer ofServer = client.meters().of(port);
+        TransportMeters.Peer ofClient = server.meters().of(clientPort);
+        client.connect();
+
+        Eventually.eventually("two pings", () -> ofServer.roundTrips().count() >= 2);
+        assertThat(ofServer.isConnected()).isTrue();
+        assertThat(List.of(ofServer, ofClient)).allMatch(peer -> peer.sentBytes() > 0 && peer.receivedBytes() > 0);
+
+        transports.close(server);
+        Eventually.eventually("the loss", () -> ofServer.disconnections() == 1);
+        assertThat(ofServer.isConnected()).isFalse();
     }
 
     @Test
