@@ -48,6 +48,13 @@ class PortMemoryTest {
         return call;
     }
 
+    /** Calls that wait for the connection can be overtaken by later ones. */
+    private static ManagedChannel connected(PortFixture port) {
+        ManagedChannel channel = port.channel();
+        PortFixture.kv(channel).range(PortFixture.range("connect"));
+        return channel;
+    }
+
     private static void answer(PortFixture port, DeleteRangeResponse response) throws InterruptedException {
         var responses = port.deletions.take();
         responses.onNext(response);
@@ -57,7 +64,7 @@ class PortMemoryTest {
     @Test
     void largeRequestsWaitForTheHeapAndAreRefusedWhenTooManyWait() throws Exception {
         try (PortFixture port = new PortFixture(TINY)) {
-            ManagedChannel channel = port.channel();
+            ManagedChannel channel = connected(port);
             for (int i = 0; i < 3; i++) {
                 KVGrpc.newFutureStub(channel).deleteRange(LARGE);
             }
@@ -85,7 +92,7 @@ class PortMemoryTest {
     @Test
     void aRequestThatIsCancelledWhileItWaitsLeavesItsPlace() throws Exception {
         try (PortFixture port = new PortFixture(TINY)) {
-            ManagedChannel channel = port.channel();
+            ManagedChannel channel = connected(port);
             for (int i = 0; i < 3; i++) {
                 KVGrpc.newFutureStub(channel).deleteRange(LARGE);
             }
