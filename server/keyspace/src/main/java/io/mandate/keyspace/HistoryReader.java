@@ -7,6 +7,7 @@ import io.mandate.keyspace.api.HistoryPage;
 import io.mandate.keyspace.api.HistoryQuery;
 import io.mandate.keyspace.index.Version;
 import io.mandate.keyspace.state.State;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,6 +39,31 @@ final class HistoryReader {
         }
         HistoryPage page = reader.page(fromRevision, changesMax);
         return state.cutRevision() > fromRevision ? new HistoryPage.Compacted(state.compactedRevision()) : page;
+    }
+
+    static List<Event> eventsOf(State state, long revision, HistoryQuery query) {
+        HistoryReader reader = new HistoryReader(
+                state,
+                new HistoryQuery(
+                        query.keys(), query.puts(), query.deletes(), query.previousKeyValues(), Long.MAX_VALUE));
+        if (revision < reader.compacted) {
+            return List.of();
+        }
+        reader.position = state.historyPosition(revision);
+        reader.select(revision);
+        return state.cutRevision() > revision ? List.of() : reader.new SelectedEvents();
+    }
+
+    private final class SelectedEvents extends AbstractList<Event> {
+        @Override
+        public Event get(int index) {
+            return event(selected.get(index));
+        }
+
+        @Override
+        public int size() {
+            return selected.size();
+        }
     }
 
     private HistoryPage page(long fromRevision, int changesMax) {

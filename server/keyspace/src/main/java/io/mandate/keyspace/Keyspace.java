@@ -7,6 +7,7 @@ import io.mandate.keyspace.api.Applied;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.HistoryPage;
 import io.mandate.keyspace.api.HistoryQuery;
@@ -156,6 +157,24 @@ public final class Keyspace {
         }
         requireContent();
         return HistoryReader.read(state, fromRevision, query, eventsMax);
+    }
+
+    /**
+     * All events of a revision that is {@linkplain HistoryPage.TooLarge too large} for a page; none if the revision is
+     * compacted. The list takes one reference for each event, and is valid while the revision before is pinned.
+     */
+    public List<Event> eventsOf(long revision, HistoryQuery query) {
+        requireContent();
+        return HistoryReader.eventsOf(state, revision, query);
+    }
+
+    /**
+     * Pins a revision for an answer, or the compacted revision if that is later. What is read afterwards, at that
+     * revision or a later one, stays in the keyspace and in its sizes until the pin is closed or revoked.
+     */
+    public Pin.Own pinForAnswer(long revision) {
+        requireContent();
+        return state.pin(Math.max(revision, state.compactedRevision()), Pin.Holder.ANSWER);
     }
 
     /** Reads the history of a range of keys whose revisions are known to be small. */

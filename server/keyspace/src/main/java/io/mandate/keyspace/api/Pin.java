@@ -10,6 +10,8 @@ public interface Pin {
     enum Holder {
         /** A read that compactions have overtaken several times. */
         READ,
+        /** An answer that refers to the stored values until its client has read it. */
+        ANSWER,
         /** A hash of all data, for a client or for the comparison of replicas. */
         HASH,
         /** The node's own snapshot, without which its log cannot be shortened. */
@@ -26,7 +28,7 @@ public interface Pin {
 
     long revision();
 
-    /** A number that changes as long as the holder of a captured snapshot reads chunks. */
+    /** A number that changes as long as the holder of a captured snapshot, or of an answer, reads. */
     long progress();
 
     /** Whether it is neither closed nor revoked. */
@@ -37,4 +39,19 @@ public interface Pin {
      * effect unless it is held.
      */
     void revoke(String reason);
+
+    /** A pin, as its holder has it. */
+    interface Own extends Pin, AutoCloseable {
+        /** Changes the {@link #progress}. */
+        void advanced();
+
+        /** Sets what the revoking thread runs. */
+        void onRevoked(Runnable action);
+
+        /** Throws a {@link PinRevokedException} if what was read before may be incomplete. */
+        void requireNotRevoked();
+
+        @Override
+        void close();
+    }
 }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Pins {
     private final Set<Held> pins = ConcurrentHashMap.newKeySet();
 
-    /** A pin, as its holder has it. */
-    public final class Held implements Pin, AutoCloseable {
+    /** A pin that is in this set until it is closed or revoked. */
+    public final class Held implements Pin.Own {
         private final long revision;
         private final AtomicInteger progress = new AtomicInteger();
         private volatile Holder holder;
@@ -52,6 +52,7 @@ public final class Pins {
             return progress.get();
         }
 
+        @Override
         public void advanced() {
             progress.incrementAndGet();
         }
@@ -61,7 +62,7 @@ public final class Pins {
             return pins.contains(this);
         }
 
-        /** Sets what the revoking thread runs. */
+        @Override
         public void onRevoked(Runnable action) {
             onRevoked = action;
         }
@@ -81,7 +82,7 @@ public final class Pins {
             return revocation;
         }
 
-        /** Throws a {@link PinRevokedException} if what was read before may be incomplete. */
+        @Override
         public void requireNotRevoked() {
             String reason = revocation();
             if (reason != null) {

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  *   <caption>When a pin that is in the way is revoked</caption>
  *   <tr><th>holder</th><th>after it has read nothing for</th><th>after it was awaited for</th></tr>
  *   <tr><td>read, hash</td><td>–</td><td>3 s</td></tr>
+ *   <tr><td>answer</td><td>3 s</td><td>0.1 s</td></tr>
  *   <tr><td>backup</td><td>3 s</td><td>3 s; the next one is spooled</td></tr>
  *   <tr><td>spooled backup</td><td>3 s</td><td>a minute</td></tr>
  *   <tr><td>the node's snapshot</td><td>10 s, if it is awaited; twice as long each time in a row</td><td>–</td></tr>
@@ -117,14 +118,14 @@ final class PinRevoker {
         } else if (own.awaitedNanos >= awaitedNanosMax(pin.holder())) {
             revoke(
                     pin,
-                    "writes have waited " + TimeUnit.NANOSECONDS.toSeconds(own.awaitedNanos)
-                            + " s for the memory of the old data that it kept");
+                    "writes have waited " + TimeUnit.NANOSECONDS.toMillis(own.awaitedNanos)
+                            + " ms for the memory of the old data that it kept");
         }
     }
 
     private long idleNanosMax(Pin.Holder holder, boolean awaited) {
         return switch (holder) {
-            case BACKUP, SPOOLED_BACKUP -> SHORT_NANOS;
+            case ANSWER, BACKUP, SPOOLED_BACKUP -> SHORT_NANOS;
             case SNAPSHOT -> awaited ? snapshotIdleNanosMax : Long.MAX_VALUE;
             case READ, HASH, OTHER -> Long.MAX_VALUE;
         };
@@ -132,6 +133,7 @@ final class PinRevoker {
 
     private static long awaitedNanosMax(Pin.Holder holder) {
         return switch (holder) {
+            case ANSWER -> LOOK_NANOS; // a client may be slow, and must not delay the writes of others
             case READ, HASH, BACKUP -> SHORT_NANOS;
             case SPOOLED_BACKUP, OTHER -> LONG_NANOS;
             case SNAPSHOT -> Long.MAX_VALUE;

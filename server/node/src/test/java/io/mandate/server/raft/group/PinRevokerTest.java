@@ -59,6 +59,9 @@ class PinRevokerTest {
         "HASH, false, false, 1000",
         "HASH, false, true, 3",
         "READ, false, true, 3",
+        "ANSWER, true, false, 1000",
+        "ANSWER, false, false, 3",
+        "ANSWER, true, true, 1",
         "OTHER, true, true, 60"
     })
     void aPinOnCompactedHistoryIsRevokedByWhoHoldsItAndWhoWaits(
