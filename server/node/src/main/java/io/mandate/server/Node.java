@@ -146,7 +146,7 @@ public final class Node implements AutoCloseable {
                 Runtime.getRuntime().availableProcessors() <= SHARED_LOOP_PROCESSORS_MAX
                         ? ClientPort.start(addresses, content, host.loop())
                         : ClientPort.start(addresses, content));
-        this.inProcess = parts.add(InProcessServer.open(api.services()));
+        this.inProcess = parts.add(InProcessServer.open(api.servicesInProcess()));
         parts.add(host::handOver);
         parts.add(scheduler::shutdownNow);
         host.replicas().forEach(replica -> AutoCompactor.start(options.autoCompaction(), replica, scheduler));

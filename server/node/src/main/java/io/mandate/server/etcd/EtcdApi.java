@@ -18,6 +18,7 @@ import io.mandate.server.etcd.call.AnswerRoom;
 import io.mandate.server.etcd.call.ElectionWait;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.LongAnswers;
 import io.mandate.server.etcd.call.Quota;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
@@ -75,6 +76,8 @@ public final class EtcdApi implements AutoCloseable {
     private final long groupQuotaBytes;
     private final int messageBytesMax;
     private final AnswerRoom answers;
+    private final AnswerRoom references;
+    private final Refusals refusals;
     private final ThreadPoolExecutor largeReads =
             WorkerPools.bounded("large-reads", LARGE_READ_THREADS, LARGE_READS_WAITING_MAX);
     private final ThreadPoolExecutor snapshotFiles =
@@ -126,6 +129,9 @@ public final class EtcdApi implements AutoCloseable {
                 memory.allowance(Share.UNSENT),
                 scheduler,
                 raft.requestTimeoutMillis());
+        this.references = new AnswerRoom(
+                answers.limits(), memory.allowanceOfLongAnswers(), scheduler, raft.requestTimeoutMillis());
+        this.refusals = refusals;
         this.quotas = replicas.stream()
                 .map(replica -> new Quota(replica, groupQuotaBytes, groups.size(), answers.limits()))
                 .toList();
@@ -183,6 +189,7 @@ public final class EtcdApi implements AutoCloseable {
         Headers headers = new Headers(replica);
         replica.addListener(quotas.get(number));
         Writes writes = new Writes(replica, quotas.get(number));
+        LongAnswers longAnswers = new LongAnswers(replica, references, largeReads);
         return Stream.<BindableService>of(
                         new KvService(
                                 replica,
@@ -191,10 +198,19 @@ public final class EtcdApi implements AutoCloseable {
                                 new RequestTranslation(new RequestRules(options.transactionOperationsMax())),
                                 writes,
                                 answers,
+                                longAnswers,
                                 largeReads,
                                 new PhysicalCompaction(replica, scheduler),
                                 reads.get(number)),
-                        new WatchService(hub, replica, access, headers, requireLeaderStreams, messageBytesMax),
+                        new WatchService(
+                                hub,
+                                replica,
+                                access,
+                                headers,
+                                requireLeaderStreams,
+                                messageBytesMax,
+                                longAnswers,
+                                refusals),
                         new LeaseService(
                                 replica,
                                 group.keeper,
@@ -203,7 +219,7 @@ public final class EtcdApi implements AutoCloseable {
                                 writes,
                                 requireLeaderStreams,
                                 answers,
-                                largeReads,
+                                longAnswers,
                                 renewals),
                         new ClusterService(replicas.get(0), members, access, headers),
                         new MaintenanceService(
@@ -224,9 +240,17 @@ public final class EtcdApi implements AutoCloseable {
                 .toList();
     }
 
-    /** The services, each of which dispatches calls to the groups. */
+    /** The services for the client port, each of which dispatches calls to the groups. */
     public List<ServerServiceDefinition> services() {
         return services;
+    }
+
+    /** The services for callers in this JVM, who get every answer whole. */
+    public List<ServerServiceDefinition> servicesInProcess() {
+        WholeAnswers whole = new WholeAnswers(replicas.get(0).memory(), refusals);
+        return services.stream()
+                .map(service -> ServerInterceptors.intercept(service, whole))
+                .toList();
     }
 
     /** The largest gRPC message accepted, and the largest fragment of a watch response. */
@@ -236,7 +260,7 @@ public final class EtcdApi implements AutoCloseable {
 
     /** Whether calls wait for the memory of answers that other clients have not read. */
     public boolean answersWait() {
-        return answers.hasWaiting();
+        return answers.hasWaiting() || references.hasWaiting();
     }
 
     /** Each group's share of the space quota. */

@@ -4,7 +4,7 @@ package io.mandate.server.memory;
  * The bounds of the answers of one group on this node, in bytes. The first two count keys, values and a constant for
  * each key-value.
  *
- * @param readBytesMax the answer to a read, and the events of one revision for a watcher
+ * @param readBytesMax the events of one revision for a watcher, if they are built whole
  * @param writeBytesMax the answer to a write, which may have to travel from the leader in one message
  * @param keptBytesMax all answers that are kept for retries
  */
@@ -19,6 +19,13 @@ public record AnswerLimits(long readBytesMax, int writeBytesMax, int keptBytesMa
 
     /** Kept answers take this part of the share of the data. */
     private static final int KEPT_PARTS = 16;
+
+    private static final int WHOLE_BYTES_MAX = 16 << 20;
+
+    /** Above this size, the answer to a read is a {@link LongAnswer}: that takes less memory, but needs a pin. */
+    public long wholeBytesMax() {
+        return Math.min(WHOLE_BYTES_MAX, readBytesMax / 4);
+    }
 
     /** Whatever the budget, the largest value fits into any answer, and into an event together with its predecessor. */
     public static AnswerLimits of(MemoryBudget memory, int groups, int requestBytesMax) {

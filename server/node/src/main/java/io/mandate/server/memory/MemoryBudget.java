@@ -45,6 +45,11 @@ public record MemoryBudget(long heapBytes, long directBytes) {
         return new Allowance(share, bytes(share));
     }
 
+    /** Counts the references of which {@link LongAnswer}s consist. They have half of the share of answers. */
+    public Allowance allowanceOfLongAnswers() {
+        return new Allowance(Share.ANSWERS, bytes(Share.ANSWERS) / 2);
+    }
+
     /** The space quota of a node that is configured with {@code wantedBytes}. */
     public long quotaBytes(long wantedBytes) {
         return Math.min(wantedBytes, bytes(Share.DATA));

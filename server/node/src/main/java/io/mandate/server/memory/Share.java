@@ -7,7 +7,7 @@ package io.mandate.server.memory;
 public enum Share {
     /** Keys and values with their history, leases, and the answers that are kept for retries. */
     DATA("data", true, 32),
-    /** Answers while they are built. */
+    /** Answers while they are built, and the references of those that are sent in pieces. */
     ANSWERS("answers", true, 8),
     /** Streams, and campaigns and locks that wait. */
     STREAMS("streams, campaigns and locks", true, 3),

@@ -33,7 +33,9 @@ public final class Refusals {
         FOREIGN_ORIGIN,
         WRONG_PASSWORD,
         LOGIN_THROTTLED,
-        NO_MEMORY
+        NO_MEMORY,
+        NO_SPACE,
+        TOO_MANY_REQUESTS
     }
 
     private record Counter(String reason, LongAdder total, AtomicLong nextLineNanos) {}
@@ -52,6 +54,37 @@ public final class Refusals {
                     Labels.of("reason", counter.reason),
                     counter.total::doubleValue);
         }
+    }
+
+    /**
+     * Counts the failure of a call if a limit has caused it. Every transport reports every failure here, so no service
+     * can refuse in silence. The texts tell the limits apart, as they do for etcd's clients.
+     *
+     * @param isExhausted whether the code is RESOURCE_EXHAUSTED
+     */
+    public void addIfOverLimit(boolean isExhausted, @Nullable String description, @Nullable SocketAddress from) {
+        Kind kind = kindOf(isExhausted, String.valueOf(description));
+        if (kind != null) {
+            add(kind, from, description);
+        }
+    }
+
+    private static @Nullable Kind kindOf(boolean isExhausted, String text) {
+        if (text.startsWith("etcdserver: too many requests") || text.contains("consoles are open")) {
+            return Kind.TOO_MANY_REQUESTS;
+        }
+        if (text.endsWith("database space exceeded")) {
+            return Kind.NO_SPACE;
+        }
+        if (text.contains("bytes of this node's memory") || text.contains("the read of the data was given up")) {
+            return Kind.NO_MEMORY;
+        }
+        if (text.contains("failed logins")) {
+            return null; // is counted with the user's name
+        }
+        return isExhausted || text.endsWith("request is too large") || text.contains("answer is too large")
+                ? Kind.TOO_LARGE
+                : null;
     }
 
     /** Counts a refusal; {@code detail} may contain what the client has sent. */

@@ -1,5 +1,6 @@
 package io.mandate.server.watch;
 
+import io.mandate.keyspace.api.HistoryQuery;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -33,6 +34,10 @@ final class HubStream implements WatchStream {
 
     boolean isReady() {
         return !closed && sink.isReady();
+    }
+
+    boolean sendsLargeRevision(long watchId, long revision, HistoryQuery query) {
+        return sink.sendsLargeRevision(watchId, revision, query);
     }
 
     /** Sends a message to the client. A sink that throws ends only its own stream. */

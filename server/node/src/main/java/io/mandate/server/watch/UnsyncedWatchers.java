@@ -105,7 +105,12 @@ final class UnsyncedWatchers {
                 new HistoryQuery(spec.keys(), spec.puts(), spec.deletes(), spec.previousKeyValues(), pageBytesMax);
         HistoryPage page = source.history(watcher.nextRevision, query, watcher.pageEvents);
         if (page instanceof HistoryPage.TooLarge tooLarge) {
-            listener.tooLarge(watcher, tooLarge.revision());
+            if (watcher.stream.sendsLargeRevision(watcher.id, tooLarge.revision(), query)) {
+                watcher.nextRevision = tooLarge.revision() + 1;
+                listener.sent(watcher);
+            } else {
+                listener.tooLarge(watcher, tooLarge.revision());
+            }
             return;
         }
         if (page instanceof HistoryPage.Compacted compacted) {

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>unsynced</td><td>has caught up with the synced watchers</td><td>synced</td></tr>
  *   <tr><td>unsynced</td><td>its next revision was compacted</td><td>none, sink notified</td></tr>
  *   <tr><td>synced</td><td>a change is too large for events, or its events for a message</td><td>unsynced</td></tr>
- *   <tr><td>unsynced</td><td>its next events are too large for a message</td><td>none, sink notified</td></tr>
+ *   <tr><td>unsynced</td><td>its next events are too large for the sink</td><td>none, sink notified</td></tr>
  * </table>
  *
  * <p>A watcher that becomes synced may have read further than the synced watchers have received; queued events that it

@@ -1,6 +1,7 @@
 package io.mandate.server.watch;
 
 import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.HistoryQuery;
 import java.util.List;
 
 /**
@@ -36,8 +37,16 @@ public interface WatchSink {
     void compacted(long watchId, long compactedRevision);
 
     /**
-     * The watcher was removed: its events of one revision are above the bound. As after a compaction, its client must
-     * read the keys again.
+     * Offers the sink to read and send the events of a revision that is above the bound of {@link #events}. If it
+     * accepts, it must not be ready until they are sent, and must cancel the watcher if they cannot be.
+     */
+    default boolean sendsLargeRevision(long watchId, long revision, HistoryQuery query) {
+        return false;
+    }
+
+    /**
+     * The watcher was removed: its events of one revision are above the bound, and the sink does not send them. As
+     * after a compaction, its client must read the keys again.
      */
     default void tooLarge(long watchId, long revision, long bytesMax) {
         compacted(watchId, revision + 1);

@@ -58,6 +58,8 @@ final class EtcdApiFixture implements AutoCloseable {
     private final SharedEventLoop loop = SharedEventLoop.start("test-etcd-api");
     private final List<EtcdApi.Group> groups = new ArrayList<>();
     final MemoryMembers members = new MemoryMembers();
+    final TextMetrics metrics = new TextMetrics();
+    final Refusals refusals = new Refusals(metrics);
     final EtcdApi api;
     private final Server server;
     final ManagedChannel channel;
@@ -114,7 +116,7 @@ final class EtcdApiFixture implements AutoCloseable {
                     new RaftSettings(groupCount, 100, 300, 1_000, REQUEST_BYTES_MAX),
                     new EtcdApiOptions(quotaBytes * groupCount, OPERATIONS_MAX),
                     auth,
-                    new Refusals(new TextMetrics()),
+                    refusals,
                     scheduler);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
@@ -126,7 +128,7 @@ final class EtcdApiFixture implements AutoCloseable {
         replicas.forEach(MemoryReplica::start);
         String name = InProcessServerBuilder.generateName();
         InProcessServerBuilder builder = InProcessServerBuilder.forName(name);
-        api.services().forEach(builder::addService);
+        api.servicesInProcess().forEach(builder::addService);
         try {
             server = builder.build().start();
         } catch (IOException failed) {

@@ -1,5 +1,6 @@
 package io.mandate.server.etcd;
 
+import static io.mandate.server.Eventually.eventually;
 import static io.mandate.server.etcd.EtcdApiFixture.bytes;
 import static io.mandate.server.etcd.EtcdApiFixture.operation;
 import static io.mandate.server.etcd.EtcdApiFixture.put;
@@ -11,8 +12,6 @@ import io.grpc.StatusRuntimeException;
 import io.mandate.etcdapi.AuthRoleAddRequest;
 import io.mandate.etcdapi.AuthRoleDeleteRequest;
 import io.mandate.etcdapi.DeleteRangeRequest;
-import io.mandate.etcdapi.LeaseLeasesRequest;
-import io.mandate.etcdapi.LeaseTimeToLiveRequest;
 import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.WatchCreateRequest;
@@ -26,8 +25,11 @@ import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.Permission;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.server.LoggedLines;
 import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.meter.Refusals;
+import io.mandate.server.raft.ReplicationException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -71,10 +73,44 @@ class LargeAnswersTest {
     }
 
     @Test
-    void aReadAboveTheBoundIsRefusedWithTheBoundAndTheRemedy() {
-        assertExhausted(() -> api.kv().range(ALL), BOUND + " bytes", "read in pages");
-        assertThat(api.kv().range(ALL.toBuilder().setKeysOnly(true).build()).getKvsCount())
-                .isEqualTo(10);
+    void aTransactionThatReadsTheStoreSeveralTimesIsRefusedWithTheBoundAndTheRemedy() {
+        for (int number = 10; number < 40; number++) {
+            apply(TxnOperation.Put.of(Bytes.utf8("k" + number), VALUE));
+        }
+        TxnRequest.Builder again = TxnRequest.newBuilder();
+        for (int i = 0; i < EtcdApiFixture.OPERATIONS_MAX; i++) {
+            again.addSuccess(operation(ALL));
+        }
+
+        assertExhausted(() -> api.kv().txn(again.build()), "would be larger than 53687088 bytes", "read in pages");
+        assertRefusals("too_large", 1);
+        assertThat(api.replica.keyspace().pins()).isEmpty();
+    }
+
+    private void assertRefusals(String reason, int count) {
+        assertThat(api.metrics.text()).containsPattern("reason=\"" + reason + "\"} " + count + "\\b");
+    }
+
+    private void putSmallKeys(int count) {
+        for (int number = 0; number < count; number++) {
+            apply(TxnOperation.Put.of(Bytes.utf8("k-" + number), Bytes.EMPTY));
+        }
+    }
+
+    @Test
+    void aCallerInTheJvmGetsNoMoreObjectsThanTheHeapHasRoomFor() throws Exception {
+        putSmallKeys(53_000);
+        WatchClient watcher = new WatchClient(WatchGrpc.newStub(api.channel))
+                .created(WatchClient.watching("k").setRangeEnd(bytes("l")));
+
+        assertExhausted(() -> api.kv().range(ALL), "52428 entries", "use the client port");
+        long revision = api.kv().deleteRange(DELETE_ALL).getHeader().getRevision();
+
+        WatchResponse end = watcher.next();
+        assertThat(end.getCanceled()).isTrue();
+        assertThat(end.getCompactRevision()).isEqualTo(revision + 1);
+        assertThat(end.getCancelReason()).contains("ResourceExhausted", "52428 entries");
+        eventually("both refusals", api.metrics::text, text -> text.contains("{reason=\"too_large\"} 2"));
     }
 
     @Test
@@ -100,24 +136,24 @@ class LargeAnswersTest {
                 BOUND + " bytes",
                 "not applied",
                 "leave out prev_kv");
+        assertRefusals("too_large", 1);
 
         assertThat(api.kv().deleteRange(DELETE_ALL).getDeleted()).isEqualTo(10);
     }
 
     @Test
-    void aWatcherWhoseEventsAreTooLargeIsCancelledAndOthersGetTheirs() throws Exception {
+    void aWatcherGetsEventsAboveTheBound() throws Exception {
         WatchCreateRequest.Builder keys = WatchClient.watching("k").setRangeEnd(bytes("l"));
         WatchClient plain = new WatchClient(WatchGrpc.newStub(api.channel)).created(keys);
         WatchClient withValues = new WatchClient(WatchGrpc.newStub(api.channel))
                 .created(keys.clone().setPrevKv(true));
 
-        long revision = api.kv().deleteRange(DELETE_ALL).getHeader().getRevision();
+        api.kv().deleteRange(DELETE_ALL);
 
         assertThat(plain.next().getEventsCount()).isEqualTo(10);
-        WatchResponse end = withValues.next();
-        assertThat(end.getCanceled()).isTrue();
-        assertThat(end.getCompactRevision()).isEqualTo(revision + 1);
-        assertThat(end.getCancelReason()).contains("ResourceExhausted", BOUND + " bytes", "read the keys again");
+        assertThat(withValues.next().getEventsList())
+                .hasSize(10)
+                .allMatch(event -> event.getPrevKv().getValue().size() == VALUE.size());
     }
 
     @Test
@@ -134,20 +170,14 @@ class LargeAnswersTest {
     }
 
     @Test
-    void theListsOfLeasesAndOfALeasesKeysAreBounded() {
-        apply(new Command.LeaseGrant(1, 600_000));
-        for (int number = 0; number < 10; number++) {
-            Bytes key = Bytes.utf8(number + "k".repeat(VALUE.size()));
-            apply(new TxnOperation.Put(key, Bytes.EMPTY, 1, false, false, false));
-        }
-        LeaseTimeToLiveRequest keys =
-                LeaseTimeToLiveRequest.newBuilder().setID(1).setKeys(true).build();
-        assertExhausted(() -> api.lease().leaseTimeToLive(keys), "10 keys on the lease", BOUND + " bytes");
+    void aWriteBeyondTheLimitOfWaitingOnesIsCountedAndLogged() {
+        api.replica.failWith(ReplicationException.Kind.TOO_MANY_REQUESTS);
 
-        for (int id = 2; id < BOUND / 60; id++) {
-            apply(new Command.LeaseGrant(id, 600_000));
+        try (LoggedLines log = LoggedLines.of(Refusals.class)) {
+            assertThatThrownBy(() -> api.kv().put(put("a", "1"))).hasMessageContaining("too many requests");
+            assertThat(log.all()).singleElement().asString().startsWith("WARN client-refused reason=too_many_requests");
         }
-        assertExhausted(() -> api.lease().leaseLeases(LeaseLeasesRequest.getDefaultInstance()), BOUND + " bytes");
+        assertRefusals("too_many_requests", 1);
     }
 
     @Test
@@ -163,6 +193,7 @@ class LargeAnswersTest {
                         .roleAdd(AuthRoleAddRequest.newBuilder().setName("more").build()),
                 "space exceeded");
         assertExhausted(() -> api.kv().put(put("a", "1")), "space exceeded");
+        assertRefusals("no_space", 2);
         api.auth().roleDelete(AuthRoleDeleteRequest.newBuilder().setRole("role").build());
         assertThat(api.kv().deleteRange(DELETE_ALL).getDeleted()).isEqualTo(10);
     }

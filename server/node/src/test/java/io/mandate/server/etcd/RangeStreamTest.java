@@ -74,7 +74,6 @@ class RangeStreamTest {
     @Test
     void aRangeAboveTheBoundOfAnAnswerIsSentAsItWasAtTheStart() {
         putKeys(10, LARGE_BYTES);
-        assertThatThrownBy(() -> api.kv().range(ALL)).hasMessageStartingWith("RESOURCE_EXHAUSTED");
         Iterator<RangeStreamResponse> parts = api.kv().rangeStream(ALL);
         assertThat(parts.hasNext()).isTrue();
 

@@ -16,6 +16,7 @@ import io.mandate.etcdapi.WatchResponse;
 import io.mandate.server.auth.AuditLog;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Credentials;
+import io.mandate.server.memory.LongAnswer;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -93,8 +94,10 @@ public final class AuditInterceptor implements ServerInterceptor {
             super.sendMessage(response);
         }
 
-        private synchronized void answered(RespT response) {
-            if (response instanceof TxnResponse txn) {
+        private synchronized void answered(Object response) {
+            if (response instanceof LongAnswer answer) {
+                answer.messages().forEach(message -> answered(message.head()));
+            } else if (response instanceof TxnResponse txn) {
                 result.addProperty("succeeded", txn.getSucceeded());
             } else if (response instanceof LeaseGrantResponse grant) {
                 result.addProperty("ID", Long.toHexString(grant.getID()));

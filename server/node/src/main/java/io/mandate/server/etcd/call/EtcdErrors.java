@@ -136,19 +136,6 @@ public final class EtcdErrors {
                         + " split the request");
     }
 
-    public static Status listTooLarge(long entries, String what, long bytesMax) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("mandate: the list of " + entries + " " + what
-                + " would take more than " + bytesMax + " bytes: use fewer of them" + OR_MORE_HEAP);
-    }
-
-    /** The reason for the end of a watch. */
-    public static Status eventsTooLarge(long revision, long bytesMax) {
-        return tooLarge(
-                bytesMax,
-                " for the events of revision " + revision + ": read the keys again and watch from there, watch fewer"
-                        + " keys or without prev_kv");
-    }
-
     private static Status tooLarge(long bytesMax, String remedy) {
         return Status.RESOURCE_EXHAUSTED.withDescription(
                 "mandate: the answer would be larger than " + bytesMax + " bytes (keys, values, and "

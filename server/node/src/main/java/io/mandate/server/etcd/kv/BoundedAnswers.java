@@ -51,7 +51,8 @@ final class BoundedAnswers {
     }
 
     /**
-     * Reads on this thread. If there is no room for the answer, drops it, and reads again when there is.
+     * Reads on this thread. If there is no room for the answer, drops it, and reads again when there is. An answer that
+     * {@linkplain #isTooLarge is too large} is left to {@link LongRanges}.
      *
      * @param read reads with a bound
      */
@@ -73,12 +74,11 @@ final class BoundedAnswers {
     }
 
     private Outcome readWithinBound(LongFunction<Outcome> read) {
-        long bytesMax = room.limits().readBytesMax();
-        Outcome outcome = read.apply(bytesMax);
-        if (isRefused(outcome, Reason.ANSWER_TOO_LARGE)) {
-            throw EtcdErrors.readTooLarge(bytesMax).asRuntimeException();
-        }
-        return outcome;
+        return read.apply(room.limits().wholeBytesMax());
+    }
+
+    static boolean isTooLarge(Outcome outcome) {
+        return isRefused(outcome, Reason.ANSWER_TOO_LARGE);
     }
 
     /** Submits a write. The future of a large answer completes off the node's loop. */

@@ -24,7 +24,9 @@ import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.AnswerRoom;
 import io.mandate.server.etcd.call.Caller;
+import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.LongAnswers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.ResponseTranslation;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
@@ -50,6 +53,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final Headers headers;
     private final RequestTranslation translation;
     private final BoundedAnswers answers;
+    private final LongRanges longRanges;
     private final Executor largeReads;
     private final PhysicalCompaction physicalCompaction;
     private final OperationCount reads;
@@ -67,6 +71,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             RequestTranslation translation,
             Writes writes,
             AnswerRoom room,
+            LongAnswers longAnswers,
             Executor largeReads,
             PhysicalCompaction physicalCompaction,
             OperationCount reads) {
@@ -75,6 +80,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         this.headers = headers;
         this.translation = translation;
         this.answers = new BoundedAnswers(room, writes, largeReads);
+        this.longRanges = new LongRanges(longAnswers, headers, reads);
         this.largeReads = largeReads;
         this.physicalCompaction = physicalCompaction;
         this.reads = reads;
@@ -82,19 +88,24 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> responses) {
-        CompletableFuture<Outcome> result = toFailedFuture(() -> {
+        try {
             TxnOperation.Range range = translation.range(request);
-            return read(
+            read(
                     request.getSerializable(),
                     range,
-                    bound -> replica.keyspace().range(range, bound));
-        });
-        UnaryResponses.send(result, responses, outcome -> {
-            Outcome.Ranged ranged = UnaryResponses.expect(outcome, Outcome.Ranged.class);
-            return ResponseTranslation.ranged(ranged)
-                    .setHeader(headers.at(ranged.revision()))
-                    .build();
-        });
+                    bound -> replica.keyspace().range(range, bound),
+                    responses,
+                    this::ranged);
+        } catch (RuntimeException refused) {
+            responses.onError(EtcdErrors.of(refused).asRuntimeException());
+        }
+    }
+
+    private RangeResponse ranged(Outcome outcome) {
+        Outcome.Ranged ranged = UnaryResponses.expect(outcome, Outcome.Ranged.class);
+        return ResponseTranslation.ranged(ranged)
+                .setHeader(headers.at(ranged.revision()))
+                .build();
     }
 
     /** Counts the keys first, as any read: that checks the permission and fixes the revision of all parts. */
@@ -164,21 +175,28 @@ public final class KvService extends KVGrpc.KVImplBase {
             raiseRevision(above, responses);
             return;
         }
-        CompletableFuture<Outcome> result = toFailedFuture(() -> {
+        try {
             TxnOperation.Txn txn = translation.txn(request);
-            return txn.isReadOnly()
-                    ? read(
-                            isSerializable(request),
-                            txn,
-                            bound -> replica.keyspace().read(txn, bound))
-                    : write(txn);
-        });
-        UnaryResponses.send(result, responses, outcome -> {
-            Outcome.Decided decided = UnaryResponses.expect(outcome, Outcome.Decided.class);
-            return ResponseTranslation.decided(decided)
-                    .setHeader(headers.at(decided.revision()))
-                    .build();
-        });
+            if (txn.isReadOnly()) {
+                read(
+                        isSerializable(request),
+                        txn,
+                        bound -> replica.keyspace().read(txn, bound),
+                        responses,
+                        this::decided);
+            } else {
+                UnaryResponses.send(write(txn), responses, this::decided);
+            }
+        } catch (RuntimeException refused) {
+            responses.onError(EtcdErrors.of(refused).asRuntimeException());
+        }
+    }
+
+    private TxnResponse decided(Outcome outcome) {
+        Outcome.Decided decided = UnaryResponses.expect(outcome, Outcome.Decided.class);
+        return ResponseTranslation.decided(decided)
+                .setHeader(headers.at(decided.revision()))
+                .build();
     }
 
     private static boolean isEmpty(TxnRequest request) {
@@ -227,7 +245,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     /** Calls {@code start}; an exception that it throws becomes the failure of the future. */
-    private static CompletableFuture<Outcome> toFailedFuture(Supplier<CompletableFuture<Outcome>> start) {
+    private static <T> CompletableFuture<T> toFailedFuture(Supplier<CompletableFuture<T>> start) {
         try {
             return start.get();
         } catch (RuntimeException refused) {
@@ -235,9 +253,21 @@ public final class KvService extends KVGrpc.KVImplBase {
         }
     }
 
-    private CompletableFuture<Outcome> read(boolean serializable, TxnOperation operation, LongFunction<Outcome> read) {
+    private <T> void read(
+            boolean serializable,
+            TxnOperation operation,
+            LongFunction<Outcome> read,
+            StreamObserver<T> responses,
+            Function<Outcome, T> translate) {
         Caller caller = access.caller(replica);
-        return caller.read(Requirement.of(operation), () -> readLocally(caller, serializable, operation, read));
+        caller.read(Requirement.of(operation), () -> readLocally(caller, serializable, operation, read))
+                .whenComplete((outcome, failure) -> {
+                    if (failure == null && BoundedAnswers.isTooLarge(outcome)) {
+                        LongAnswers.send(toFailedFuture(() -> longRanges.read(caller, operation)), responses);
+                    } else {
+                        UnaryResponses.send(outcome, failure, responses, translate);
+                    }
+                });
     }
 
     private CompletableFuture<Outcome> readLocally(

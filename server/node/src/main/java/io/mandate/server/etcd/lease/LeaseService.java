@@ -22,6 +22,7 @@ import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.ConnectionBinding;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.LongAnswers;
 import io.mandate.server.etcd.call.RequestMetadata;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.Requirement;
@@ -59,7 +60,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     /**
      * Creates the service.
      *
-     * @param largeReads the executor for responses about many keys or leases, which must not delay the node's loop
+     * @param longAnswers has the executor for responses about many keys or leases, which must not delay the node's loop
      */
     public LeaseService(
             Replica replica,
@@ -69,7 +70,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             Writes writes,
             RequireLeaderStreams requireLeaderStreams,
             AnswerRoom answers,
-            Executor largeReads,
+            LongAnswers longAnswers,
             Allowance renewals) {
         this.renewals = renewals;
         this.replica = replica;
@@ -78,8 +79,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         this.headers = headers;
         this.writes = writes;
         this.requireLeaderStreams = requireLeaderStreams;
-        this.largeReads = largeReads;
-        this.lists = new LeaseLists(replica, answers, largeReads);
+        this.largeReads = longAnswers.largeReads();
+        this.lists = new LeaseLists(replica, answers, longAnswers);
     }
 
     @Override
@@ -157,17 +158,15 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> responses) {
         Caller caller = access.caller(replica);
-        CompletableFuture<LeaseTimeToLiveResponse> found =
-                caller.read(Requirement.ANY_USER, () -> timeToLive(caller, request));
+        CompletableFuture<Object> found = caller.read(Requirement.ANY_USER, () -> timeToLive(caller, request));
         // The keys in the response count, whichever the lease has by now.
-        UnaryResponses.send(
-                found.thenCompose(response -> caller.authorize(Requirement.readAll(response.getKeysList()))
+        LongAnswers.send(
+                found.thenCompose(response -> caller.authorize(Requirement.readAll(LeaseLists.keysIn(response)))
                         .thenApply(version -> response)),
-                responses,
-                response -> response);
+                responses);
     }
 
-    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(Caller caller, LeaseTimeToLiveRequest request) {
+    private CompletableFuture<Object> timeToLive(Caller caller, LeaseTimeToLiveRequest request) {
         CompletableFuture<LeaseTime> time = keeper.timeToLive(request.getID());
         // The keys are read on this node, which must have caught up with the leader's answer.
         CompletableFuture<LeaseTime> caughtUp = request.getKeys()
@@ -181,7 +180,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                     .setTTL(found.isNotFound() ? -1 : found.remainingMillis() / 1000)
                     .setGrantedTTL(ceilSeconds(found.grantedMillis()));
             return request.getKeys() && !found.isNotFound()
-                    ? lists.addKeys(caller, response).thenApply(LeaseTimeToLiveResponse.Builder::build)
+                    ? lists.addKeys(caller, response.build())
                     : CompletableFuture.completedFuture(response.build());
         });
     }
@@ -193,9 +192,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> responses) {
         Caller caller = access.caller(replica);
-        CompletableFuture<LeaseLeasesResponse.Builder> listed = caller.read(Requirement.ANY_USER, replica::readBarrier)
-                .thenComposeAsync(read -> lists.leases(caller), largeReads);
-        UnaryResponses.send(
-                listed, responses, response -> response.setHeader(headers.now()).build());
+        CompletableFuture<Object> listed = caller.read(Requirement.ANY_USER, replica::readBarrier)
+                .thenComposeAsync(
+                        read -> lists.addLeases(
+                                caller,
+                                LeaseLeasesResponse.newBuilder()
+                                        .setHeader(headers.now())
+                                        .build()),
+                        largeReads);
+        LongAnswers.send(listed, responses);
     }
 }

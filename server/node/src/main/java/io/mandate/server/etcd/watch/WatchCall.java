@@ -9,13 +9,17 @@ import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.HistoryQuery;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.LongAnswers;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.ResponseTranslation;
+import io.mandate.server.memory.LongAnswer;
+import io.mandate.server.meter.Refusals;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.watch.WatchHub;
 import io.mandate.server.watch.WatchSink;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -44,29 +49,39 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
     private final Caller caller;
     private final Headers headers;
     private final int fragmentBytesMax;
+    private final LongAnswers longAnswers;
+    private final Refusals refusals;
 
     /** The ids in use. */
     private final Map<Long, Watched> watched = new ConcurrentHashMap<>();
 
-    /** @param revoked why the user may no longer read the keys; empty while they may */
-    private record Watched(KeyRange keys, boolean fragments, String revoked) {}
+    /**
+     * @param revoked why the watcher gets no more events, as when its user may no longer read the keys; else empty
+     * @param compactRevision what its cancellation reports as compacted; 0 for nothing
+     */
+    private record Watched(KeyRange keys, boolean fragments, String revoked, long compactRevision) {}
 
     private @Nullable WatchStream stream;
     private long nextId;
     private boolean requestPending;
     private boolean ended;
+    private volatile boolean isSendingLargeRevision;
 
     WatchCall(
             ServerCallStreamObserver<WatchResponse> responses,
             Replica replica,
             Caller caller,
             Headers headers,
-            int fragmentBytesMax) {
+            int fragmentBytesMax,
+            LongAnswers longAnswers,
+            Refusals refusals) {
         this.responses = responses;
         this.replica = replica;
         this.caller = caller;
         this.headers = headers;
         this.fragmentBytesMax = fragmentBytesMax;
+        this.longAnswers = longAnswers;
+        this.refusals = refusals;
     }
 
     void open(WatchHub hub) {
@@ -74,6 +89,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
         stream = opened;
         responses.disableAutoRequest();
         responses.setOnCancelHandler(this::close);
+        responses.setOnCloseHandler(this::close); // the transport ends a stream whose long answer breaks off
         responses.setOnReadyHandler(() -> {
             opened.resumed();
             requestNext();
@@ -91,12 +107,19 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
             return false;
         }
         Status refusal = caller.mayStillRead(watcher.keys);
-        if (!refusal.isOk()
-                && watched.replace(
-                        id, watcher, new Watched(watcher.keys, watcher.fragments, EtcdErrors.asGoError(refusal)))) {
-            Objects.requireNonNull(stream).cancel(id);
+        if (!refusal.isOk()) {
+            revoke(id, watcher, refusal, 0);
         }
         return refusal.isOk();
+    }
+
+    private boolean revoke(long id, Watched watcher, Status reason, long compactRevision) {
+        Watched revoked = new Watched(watcher.keys, watcher.fragments, EtcdErrors.asGoError(reason), compactRevision);
+        boolean isRevoked = watched.replace(id, watcher, revoked);
+        if (isRevoked) {
+            Objects.requireNonNull(stream).cancel(id);
+        }
+        return isRevoked;
     }
 
     private void close() {
@@ -170,7 +193,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
             refuse(DUPLICATE_ID);
             return;
         }
-        Watched watcher = new Watched(keys, request.getFragment(), "");
+        Watched watcher = new Watched(keys, request.getFragment(), "", 0);
         watched.put(id, watcher);
         WatchSpec spec = new WatchSpec(
                 keys,
@@ -181,10 +204,12 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
                 request.getProgressNotify());
         if (!watches.create(id, spec)) {
             watched.remove(id);
-            refuse(EtcdErrors.TOO_MANY_REQUESTS.getDescription() + ": a stream may have "
+            String reason = EtcdErrors.TOO_MANY_REQUESTS.getDescription() + ": a stream may have "
                     + watches.limits().watchersPerStreamMax() + " watchers and this node "
                     + watches.limits().watchersMax() + ", in " + watches.watcherBytesMax()
-                    + " bytes of its memory: cancel some, use another node, or give it a larger heap");
+                    + " bytes of its memory: cancel some, use another node, or give it a larger heap";
+            refusals.add(Refusals.Kind.TOO_MANY_REQUESTS, null, reason);
+            refuse(reason);
         } else if (!watched.getOrDefault(id, watcher).revoked.isEmpty()) {
             watches.cancel(id); // revoked before the hub knew it
         }
@@ -229,7 +254,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     @Override
     public boolean isReady() {
-        return responses.isReady() && caller.isUpToDate();
+        return !isSendingLargeRevision && responses.isReady() && caller.isUpToDate();
     }
 
     @Override
@@ -276,6 +301,61 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
     }
 
     @Override
+    public boolean sendsLargeRevision(long watchId, long revision, HistoryQuery query) {
+        Watched watcher = watched.get(watchId);
+        if (watcher == null || !isAllowed(watchId, watcher)) {
+            return true; // it is being cancelled
+        }
+        isSendingLargeRevision = true;
+        long bytesMax = watcher.fragments ? fragmentBytesMax : Long.MAX_VALUE;
+        longAnswers
+                .read(
+                        caller,
+                        revision - 1,
+                        keyspace -> LongEvents.of(
+                                WatchResponse.newBuilder()
+                                        .setHeader(headers.at(keyspace.revision()))
+                                        .setWatchId(watchId)
+                                        .build(),
+                                keyspace.eventsOf(revision, query),
+                                bytesMax))
+                .thenCompose(answer -> send(watchId, watcher, answer))
+                .exceptionally(EtcdErrors::of)
+                .thenAccept(status -> {
+                    // Every etcd client knows what to do about a compaction: read again, and watch from there.
+                    if (!status.isOk()
+                            && !caller.hasLeft()
+                            && isCurrent(watchId, watcher)
+                            && revoke(watchId, watcher, status, revision + 1)) {
+                        refusals.addIfOverLimit(
+                                status.getCode() == Status.Code.RESOURCE_EXHAUSTED, status.getDescription(), null);
+                    }
+                    isSendingLargeRevision = false;
+                    Objects.requireNonNull(stream).resumed();
+                    requestNext();
+                });
+        return true;
+    }
+
+    /** A client may have cancelled the watcher, and given its id to an equal one. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isCurrent(long watchId, Watched watcher) {
+        return watched.get(watchId) == watcher;
+    }
+
+    private synchronized CompletionStage<Status> send(long watchId, Watched watcher, LongAnswer answer) {
+        if (ended || responses.isCancelled() || !isCurrent(watchId, watcher) || !isAllowed(watchId, watcher)) {
+            answer.abort("the watcher is cancelled");
+            return CompletableFuture.completedFuture(Status.OK);
+        }
+        LongAnswers.send(answer, responses);
+        return answer.ended()
+                .thenApply(end -> answer.failure() == null
+                        ? Status.OK
+                        : Status.RESOURCE_EXHAUSTED.withDescription("mandate: " + answer.failure()));
+    }
+
+    @Override
     public void progress(long watchId, long revision) {
         Watched watcher = watched.get(watchId);
         if (watcher != null && !watcher.revoked.isEmpty()) {
@@ -299,6 +379,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
         Watched watcher = watched.remove(watchId);
         send(WatchResponse.newBuilder()
                 .setCancelReason(watcher == null ? "" : watcher.revoked)
+                .setCompactRevision(watcher == null ? 0 : watcher.compactRevision)
                 .setHeader(headers.at(storeRevision))
                 .setWatchId(watchId)
                 .setCanceled(true)
@@ -307,23 +388,12 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
 
     @Override
     public void compacted(long watchId, long compactedRevision) {
-        cancelAsCompacted(watchId, compactedRevision, "");
-    }
-
-    /** Every etcd client knows what to do about a compaction: read again, and watch from there. */
-    @Override
-    public void tooLarge(long watchId, long revision, long bytesMax) {
-        cancelAsCompacted(watchId, revision + 1, EtcdErrors.asGoError(EtcdErrors.eventsTooLarge(revision, bytesMax)));
-    }
-
-    private void cancelAsCompacted(long watchId, long compactedRevision, String reason) {
         watched.remove(watchId);
         send(WatchResponse.newBuilder()
                 .setHeader(headers.at(0))
                 .setWatchId(watchId)
                 .setCanceled(true)
                 .setCompactRevision(compactedRevision)
-                .setCancelReason(reason)
                 .build());
     }
 }

@@ -7,7 +7,9 @@ import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Headers;
+import io.mandate.server.etcd.call.LongAnswers;
 import io.mandate.server.etcd.call.RequireLeaderStreams;
+import io.mandate.server.meter.Refusals;
 import io.mandate.server.raft.Replica;
 import io.mandate.server.watch.WatchHub;
 
@@ -18,6 +20,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     private final AccessControl access;
     private final Headers headers;
     private final int fragmentBytesMax;
+    private final LongAnswers longAnswers;
+    private final Refusals refusals;
     private final RequireLeaderStreams requireLeaderStreams;
 
     public WatchService(
@@ -26,13 +30,17 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
             AccessControl access,
             Headers headers,
             RequireLeaderStreams requireLeaderStreams,
-            int fragmentBytesMax) {
+            int fragmentBytesMax,
+            LongAnswers longAnswers,
+            Refusals refusals) {
         this.hub = hub;
         this.replica = replica;
         this.access = access;
         this.headers = headers;
         this.requireLeaderStreams = requireLeaderStreams;
         this.fragmentBytesMax = fragmentBytesMax;
+        this.longAnswers = longAnswers;
+        this.refusals = refusals;
     }
 
     @Override
@@ -42,7 +50,9 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
                 replica,
                 access.caller(replica),
                 headers,
-                fragmentBytesMax);
+                fragmentBytesMax,
+                longAnswers,
+                refusals);
         call.open(hub);
         requireLeaderStreams.add(call);
         return call;

@@ -3,7 +3,6 @@ package io.mandate.server.http.call;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.mandate.server.memory.Allowance;
-import io.mandate.server.meter.Refusals;
 import io.netty.channel.Channel;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -71,8 +70,7 @@ public final class CallMemory {
         return null;
     }
 
-    private Status refusal(String reason) {
-        port.refusals().add(Refusals.Kind.NO_MEMORY, connection.remoteAddress(), reason);
+    private static Status refusal(String reason) {
         return Status.RESOURCE_EXHAUSTED.withDescription("mandate: " + reason);
     }
 
@@ -149,7 +147,12 @@ public final class CallMemory {
 
     /** Counts a message of a stream until all are {@link #sent}. */
     public void holdMessage(long bytes) {
-        account().add(bytes);
+        account().add(bytes, false);
+    }
+
+    /** As {@link #holdMessage}, for a piece of an answer that keeps the room of answers until it is sent. */
+    public void holdPiece(long bytes) {
+        account().add(bytes, true);
     }
 
     public void sent() {

@@ -5,12 +5,20 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.mandate.server.memory.LongAnswer;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A call over gRPC whose answers are counted until its client has read them. As thread-safe as any call. */
 final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
 
     private final CallMemory memory;
     private boolean refused;
+
+    /** The sender of the last long answer. Most calls have none. */
+    private volatile @Nullable PieceSender pieces;
 
     CountedCall(ServerCall<Object, Object> call, CallMemory memory) {
         super(call);
@@ -19,6 +27,14 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
 
     @Override
     public void sendMessage(Object message) {
+        PieceSender earlier = pieces;
+        if (earlier != null && earlier.defer(() -> sendMessage(message))) {
+            return;
+        }
+        if (message instanceof LongAnswer answer) {
+            sendInPieces(answer);
+            return;
+        }
         int bytes = ((MessageLite) message).getSerializedSize();
         if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
             stream(message, bytes);
@@ -43,7 +59,54 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
         }
     }
 
-    void releaseIfSent() {
+    private void sendInPieces(LongAnswer answer) {
+        memory.answered();
+        Channel connection = Objects.requireNonNull(getAttributes().get(CallConnection.ATTRIBUTE));
+        PieceSender sender = new PieceSender(answer, connection.alloc(), new Frames());
+        pieces = sender;
+        sender.start();
+    }
+
+    private final class Frames implements PieceSender.Wire {
+        private final GrpcFrames frames = new GrpcFrames(delegate());
+
+        @Override
+        public boolean isReady() {
+            releaseIfSent();
+            return delegate().isReady() && memory.mayStream();
+        }
+
+        @Override
+        public LongAnswer.Encoder encoder(ByteBuf piece) {
+            return frames.encoder(piece);
+        }
+
+        @Override
+        public void write(ByteBuf piece) {
+            int bytes = piece.capacity();
+            frames.write(piece);
+            memory.holdPiece(bytes);
+            releaseIfSent();
+        }
+
+        @Override
+        public void fail(Status status) {
+            delegate().close(status, new Metadata());
+        }
+    }
+
+    /** The client has read what was sent. */
+    void onReady() {
+        PieceSender sender = pieces;
+        if (sender != null || !getMethodDescriptor().getType().serverSendsOneMessage()) {
+            releaseIfSent();
+        }
+        if (sender != null) {
+            sender.resume();
+        }
+    }
+
+    private void releaseIfSent() {
         if (super.isReady()) {
             memory.sent();
         }
@@ -51,12 +114,14 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
 
     @Override
     public boolean isReady() {
-        return super.isReady() && memory.mayStream();
+        PieceSender sender = pieces;
+        return (sender == null || sender.isSent()) && super.isReady() && memory.mayStream();
     }
 
     @Override
     public void close(Status status, Metadata trailers) {
-        if (!refused) {
+        PieceSender sender = pieces;
+        if (!refused && (sender == null || !sender.defer(() -> close(status, trailers)))) {
             memory.answered();
             super.close(status, trailers);
         }

@@ -20,7 +20,6 @@ import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -119,16 +118,11 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
                 method.succeeded.increment();
             } else {
                 method.failed.incrementAndGet(codeOf(status).ordinal());
+                refusals.addIfOverLimit(
+                        status.getCode() == Status.Code.RESOURCE_EXHAUSTED, status.getDescription(), from);
             }
             if (method.durations != null) {
                 method.durations.observeNanos(System.nanoTime() - startNanos);
-            }
-            // gRPC's own refusals have no other mark; those of the services begin with "etcdserver" or "mandate".
-            if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
-                    && String.valueOf(status.getDescription())
-                            .toLowerCase(Locale.ROOT)
-                            .contains("grpc")) {
-                refusals.add(Refusals.Kind.TOO_LARGE, from, status.getDescription());
             }
         }
 

@@ -275,9 +275,7 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
 
         @Override
         public void onReady() {
-            if (!call.getMethodDescriptor().getType().serverSendsOneMessage()) {
-                call.releaseIfSent();
-            }
+            call.onReady();
             service.onReady();
         }
 

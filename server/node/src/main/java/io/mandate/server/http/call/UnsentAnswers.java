@@ -133,11 +133,12 @@ final class UnsentAnswers {
             }
         }
 
-        /** Counts a message of a stream until it is {@link #sent}. */
-        void add(long more) {
+        /** Counts a message of a stream, or a piece of a long answer, until it is {@link #sent}. */
+        void add(long more, boolean isPiece) {
             synchronized (UnsentAnswers.this) {
                 if (!ended) {
                     allowance.add(more);
+                    isSingle = isPiece;
                     hold(more);
                 }
             }

@@ -10,8 +10,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.mandate.server.http.call.CallMemory;
+import io.mandate.server.http.call.PieceSender;
 import io.mandate.server.http.call.PortMemory;
 import io.mandate.server.http.pages.HttpExchange;
+import io.mandate.server.memory.LongAnswer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * One call over HTTP/1.1, as its service sees it. A stream has a line for each message, in a chunk of its own, and is
  * sent only as fast as the client reads. The service may call from any thread; all else runs on the connection's loop.
  */
-public final class GatewayCall extends ServerCall<Message, Message> {
+public final class GatewayCall extends ServerCall<Message, Object> {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
 
     /** A body is on the heap as text, as a tree, as a message, as a command and in its log entry. */
@@ -50,7 +52,7 @@ public final class GatewayCall extends ServerCall<Message, Message> {
     /** Unsent text above which a stream is not ready. */
     private static final int UNSENT_BYTES_MAX = 64 << 10;
 
-    private final MethodDescriptor<Message, Message> method;
+    private final MethodDescriptor<Message, Object> method;
     private final Attributes attributes;
     private final HttpExchange exchange;
     private final ServerStreamTracer tracer;
@@ -58,7 +60,6 @@ public final class GatewayCall extends ServerCall<Message, Message> {
     private final AtomicLong unsentBytes = new AtomicLong();
     private final CallMemory memory;
     private final long bodyBytesMax;
-    private final long responseBytesMax;
     private @Nullable ByteBuf waitingBody;
     private Listener<Message> listener = new Listener<>() {};
     private final Deque<Message> requests = new ArrayDeque<>(1);
@@ -67,8 +68,11 @@ public final class GatewayCall extends ServerCall<Message, Message> {
     private boolean ended;
     private volatile boolean cancelled;
 
+    /** The sender of the last long answer. Most calls have none. */
+    private volatile @Nullable PieceSender pieces;
+
     GatewayCall(
-            MethodDescriptor<Message, Message> method,
+            MethodDescriptor<Message, Object> method,
             Attributes attributes,
             HttpExchange exchange,
             ServerStreamTracer tracer,
@@ -77,14 +81,31 @@ public final class GatewayCall extends ServerCall<Message, Message> {
         this.attributes = attributes;
         this.exchange = exchange;
         this.tracer = tracer;
-        this.memory = new CallMemory(port, method, exchange.channel(), () -> run(() -> listener.onReady()));
+        this.memory = new CallMemory(port, method, exchange.channel(), () -> run(this::onReady));
         this.bodyBytesMax = Math.max(BODY_BYTES_ALWAYS, port.budget().heapBytes() / BODIES_PER_HEAP);
-        // The text of small keys is several times as large as their data.
-        this.responseBytesMax = port.budget().answerBytesMax() * 2 / 5;
+    }
+
+    /** Tells a tracer whose call it traces, as gRPC does. */
+    private final class Info extends ServerStreamTracer.ServerCallInfo<Message, Object> {
+        @Override
+        public MethodDescriptor<Message, Object> getMethodDescriptor() {
+            return method;
+        }
+
+        @Override
+        public Attributes getAttributes() {
+            return attributes;
+        }
+
+        @Override
+        public @Nullable String getAuthority() {
+            return null;
+        }
     }
 
     /** Passes the body on when there is room for it on the heap, or else ends the call. */
     void admit(ByteBuf body, Consumer<ByteBuf> admitted) {
+        tracer.serverCallStarted(new Info());
         Status refusal = memory.begin();
         int bytes = body.readableBytes();
         if (refusal != null) {
@@ -117,7 +138,7 @@ public final class GatewayCall extends ServerCall<Message, Message> {
         }
     }
 
-    void start(ServerCallHandler<Message, Message> handler, Metadata metadata, List<Message> all) {
+    void start(ServerCallHandler<Message, Object> handler, Metadata metadata, List<Message> all) {
         run(() -> {
             requests.addAll(all);
             listener = handler.startCall(this, metadata);
@@ -177,22 +198,28 @@ public final class GatewayCall extends ServerCall<Message, Message> {
     public void sendHeaders(Metadata headers) {}
 
     @Override
-    public void sendMessage(Message message) {
-        if (message.getSerializedSize() > responseBytesMax) {
-            close(
-                    Status.RESOURCE_EXHAUSTED.withDescription("mandate: a response in JSON may have " + responseBytesMax
-                            + " bytes of data: set a limit, or use gRPC"),
-                    Listener::onCancel);
+    public void sendMessage(Object response) {
+        PieceSender earlier = pieces;
+        if (earlier != null && earlier.defer(() -> sendMessage(response))) {
             return;
         }
+        if (response instanceof LongAnswer answer) {
+            memory.answered();
+            PieceSender sender = new PieceSender(answer, exchange.channel().alloc(), new Chunks());
+            pieces = sender;
+            sender.start();
+            return;
+        }
+        Message message = (Message) response;
         ByteBuf text = exchange.channel().alloc().ioBuffer(message.getSerializedSize() / 3 * 4 + TEXT_BYTES_MIN);
         if (method.getType().serverSendsOneMessage()) {
             GatewayJson.print(message, text);
             answer(text);
         } else {
-            text.writeCharSequence("{\"result\":", StandardCharsets.US_ASCII);
+            text.writeCharSequence(JsonPieces.LINE_START, StandardCharsets.US_ASCII);
             GatewayJson.print(message, text);
-            text.writeCharSequence("}\n", StandardCharsets.US_ASCII);
+            text.writeCharSequence(JsonPieces.LINE_END, StandardCharsets.US_ASCII);
+            memory.holdMessage(text.capacity());
             stream(text);
         }
     }
@@ -210,16 +237,62 @@ public final class GatewayCall extends ServerCall<Message, Message> {
     private void stream(ByteBuf line) {
         int bytes = line.capacity();
         unsentBytes.addAndGet(bytes);
-        memory.holdMessage(bytes);
         later(
                 line,
                 () -> exchange.sendChunk(200, line.retain()).addListener(sent -> {
                     long before = unsentBytes.getAndAdd(-bytes);
                     memory.sent(bytes);
                     if (before >= UNSENT_BYTES_MAX && before - bytes < UNSENT_BYTES_MAX) {
-                        later(listener::onReady);
+                        later(this::onReady);
                     }
                 }));
+    }
+
+    private void onReady() {
+        PieceSender sender = pieces;
+        if (sender != null) {
+            sender.resume();
+        }
+        listener.onReady();
+    }
+
+    private boolean isClientReady() {
+        return unsentBytes.get() < UNSENT_BYTES_MAX && memory.mayStream();
+    }
+
+    /** Sends each piece of a long answer as a chunk. */
+    private final class Chunks implements PieceSender.Wire {
+        private volatile boolean hasBegun;
+
+        @Override
+        public boolean isReady() {
+            return isClientReady();
+        }
+
+        @Override
+        public LongAnswer.Encoder encoder(ByteBuf piece) {
+            return new JsonPieces(piece, !method.getType().serverSendsOneMessage());
+        }
+
+        @Override
+        public void write(ByteBuf piece) {
+            hasBegun = true;
+            memory.holdPiece(piece.capacity());
+            stream(piece);
+        }
+
+        /** In the middle of a text, only the end of the connection can tell the client. */
+        @Override
+        public void fail(Status status) {
+            if (hasBegun) {
+                later(() -> {
+                    end(status, listener::onCancel);
+                    exchange.channel().close();
+                });
+            } else {
+                close(status, Listener::onCancel);
+            }
+        }
     }
 
     /** Releases the buffer after the step, also if the call has ended and the step does not run. */
@@ -236,19 +309,25 @@ public final class GatewayCall extends ServerCall<Message, Message> {
 
     @Override
     public boolean isReady() {
-        return unsentBytes.get() < UNSENT_BYTES_MAX && memory.mayStream();
+        PieceSender sender = pieces;
+        return (sender == null || sender.isSent()) && isClientReady();
     }
 
     @Override
     public void close(Status status, Metadata trailers) {
-        close(status, Listener::onComplete);
+        PieceSender sender = pieces;
+        if (sender == null || !sender.defer(() -> close(status, trailers))) {
+            close(status, Listener::onComplete);
+        }
     }
 
     private void close(Status status, Consumer<Listener<Message>> notification) {
         later(() -> {
             end(status, () -> notification.accept(listener));
             if (method.getType().serverSendsOneMessage()) {
-                if (status.isOk()) {
+                if (status.isOk() && pieces != null) {
+                    exchange.endChunks();
+                } else if (status.isOk()) {
                     exchange.sendJson(onlyResponse.retain());
                 } else {
                     exchange.send(GatewayJson.error(status));
@@ -280,7 +359,7 @@ public final class GatewayCall extends ServerCall<Message, Message> {
     }
 
     @Override
-    public MethodDescriptor<Message, Message> getMethodDescriptor() {
+    public MethodDescriptor<Message, Object> getMethodDescriptor() {
         return method;
     }
 }

@@ -55,14 +55,14 @@ public final class JsonGateway implements AutoCloseable {
     }
 
     @SuppressWarnings("unchecked") // all are methods of protobuf messages, and get those of their own marshaller
-    public Optional<ServerMethodDefinition<Message, Message>> methodAt(String path) {
-        return GatewayPaths.methodAt(path).map(name -> (ServerMethodDefinition<Message, Message>) methods.get(name));
+    public Optional<ServerMethodDefinition<Message, Object>> methodAt(String path) {
+        return GatewayPaths.methodAt(path).map(name -> (ServerMethodDefinition<Message, Object>) methods.get(name));
     }
 
     /** Starts a call, on the connection's loop. */
     public GatewayCall call(
-            ServerMethodDefinition<Message, Message> method, FullHttpRequest request, HttpExchange exchange) {
-        MethodDescriptor<Message, Message> descriptor = method.getMethodDescriptor();
+            ServerMethodDefinition<Message, Object> method, FullHttpRequest request, HttpExchange exchange) {
+        MethodDescriptor<Message, Object> descriptor = method.getMethodDescriptor();
         Metadata metadata = metadata(request.headers());
         GatewayCall call = new GatewayCall(
                 descriptor,
@@ -76,7 +76,7 @@ public final class JsonGateway implements AutoCloseable {
 
     private void parseAndStart(
             GatewayCall call,
-            ServerMethodDefinition<Message, Message> method,
+            ServerMethodDefinition<Message, Object> method,
             Metadata metadata,
             ByteBuf content,
             HttpExchange exchange) {
@@ -94,7 +94,7 @@ public final class JsonGateway implements AutoCloseable {
                         exchange.channel().eventLoop());
     }
 
-    private List<Message> requests(MethodDescriptor<Message, Message> method, ByteBuf body) {
+    private List<Message> requests(MethodDescriptor<Message, Object> method, ByteBuf body) {
         Message empty = method.parseRequest(InputStream.nullInputStream());
         List<Message> requests = GatewayJson.parse(body, empty, messageBytesMax);
         return method.getType().clientSendsOneMessage()

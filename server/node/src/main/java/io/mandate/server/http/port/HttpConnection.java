@@ -184,7 +184,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             exchange.send(malformed(context, undecodable));
             return;
         }
-        Optional<ServerMethodDefinition<Message, Message>> method = site.gateway.methodAt(query.path());
+        Optional<ServerMethodDefinition<Message, Object>> method = site.gateway.methodAt(query.path());
         if (request.method().equals(HttpMethod.OPTIONS)) {
             exchange.send(Page.Response.text(200, ""));
         } else if (method.isEmpty()) {
@@ -202,7 +202,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
 
     private void beginCall(
-            ServerMethodDefinition<Message, Message> method, FullHttpRequest request, HttpExchange exchange) {
+            ServerMethodDefinition<Message, Object> method, FullHttpRequest request, HttpExchange exchange) {
         if (method.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY) {
             callIsUnary = site.unaryCalls.enter();
             if (!callIsUnary) {

@@ -1,0 +1,46 @@
+package io.mandate.server.etcd.watch;
+
+import io.mandate.etcdapi.WatchResponse;
+import io.mandate.keyspace.api.AnswerSize;
+import io.mandate.keyspace.api.Event;
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.server.etcd.call.EtcdErrors;
+import io.mandate.server.etcd.call.ResponseTranslation;
+import io.mandate.server.memory.LongMessage;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Translates the events of a revision that is too large to be built whole. */
+final class LongEvents {
+    private LongEvents() {}
+
+    /**
+     * One message, or its fragments; a single event is never split.
+     *
+     * @param others the response without its events
+     * @param events none if the revision has been compacted, which is thrown
+     */
+    static List<LongMessage> of(WatchResponse others, List<Event> events, long fragmentBytesMax) {
+        if (events.isEmpty()) {
+            throw EtcdErrors.of(Outcome.Refused.Reason.REVISION_COMPACTED).asRuntimeException();
+        }
+        List<LongMessage> messages = new ArrayList<>();
+        int start = 0;
+        long bytes = 0;
+        for (int i = 0; i < events.size(); i++) {
+            long eventBytes = AnswerSize.of(events.get(i));
+            if (i > start && bytes + eventBytes > fragmentBytesMax) {
+                messages.add(message(others.toBuilder().setFragment(true).build(), events.subList(start, i)));
+                start = i;
+                bytes = 0;
+            }
+            bytes += eventBytes;
+        }
+        messages.add(message(others, events.subList(start, events.size())));
+        return messages;
+    }
+
+    private static LongMessage message(WatchResponse others, List<Event> events) {
+        return LongMessage.of(others, WatchResponse.EVENTS_FIELD_NUMBER, events, ResponseTranslation::event);
+    }
+}
