@@ -10,11 +10,11 @@ import java.util.stream.Stream;
  * docs/server/etcd-flags.md is generated from this table.
  *
  * @param name without hyphens and without the prefix {@code experimental-}
- * @param harmless the value that is ignored, while all others are refused; empty for none, or {@link #ANY}
+ * @param harmless a regular expression of the values that are ignored; all others are refused
  * @param unless when every value is ignored
  */
 record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, String reason) {
-    static final String ANY = "any";
+    static final String ANY = "(?s).*";
 
     /** What the other settings must be like for a flag to have no effect in etcd either. */
     enum Unless {
@@ -90,7 +90,8 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, S
                             "etcd ignores it too",
                             "cluster-active-size cluster-remove-delay cluster-sync-interval config force"
                                     + " max-result-buffer max-retry-attempts peer-heartbeat-interval"
-                                    + " peer-election-timeout retry-interval snapshot v vv test.coverprofile test.outputdir"),
+                                    + " peer-election-timeout retry-interval snapshot v vv"
+                                    + " test.coverprofile test.outputdir"),
                     refused(
                             "",
                             Unless.MEMBERS_KNOWN,
@@ -99,7 +100,7 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, S
                             "discovery discovery-srv discovery-token discovery-endpoints"),
                     refused("off", Unless.NEVER, "a node is no proxy, and would begin a store of its own", "proxy"),
                     refused(
-                            "*",
+                            "\\*",
                             Unless.ONLY_TLS,
                             "a node does not check the Host header: use TLS with trusted-ca-file, or set cors",
                             "host-whitelist"),
@@ -134,7 +135,7 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, S
     void judge(Setting setting, Predicate<Unless> holds, Findings findings) {
         if (harmless.equals(ANY)) {
             findings.ignored(setting.origin(), reason, false);
-        } else if (setting.items().contains(harmless)) {
+        } else if (setting.items().stream().anyMatch(item -> item.matches(harmless))) {
             findings.ignored(setting.origin(), "a node always works so", false);
         } else if (holds.test(unless)) {
             findings.ignored(setting.origin(), unless.text, false);

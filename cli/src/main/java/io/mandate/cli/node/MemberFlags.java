@@ -49,6 +49,9 @@ public final class MemberFlags {
             description = "Distinguishes clusters with the same peer URLs (${DEFAULT-VALUE}).")
     String initialClusterToken = NodeFlags.DEFAULTS.clusterToken();
 
+    /** Whether {@link #dataDirectory} is a package's default, and not the user's choice. */
+    boolean isDirectoryOfPackage;
+
     public Path dataDirectory() {
         Path directory = namedDirectory();
         if (!directory.toString().isBlank() && !Files.isDirectory(directory)) {
@@ -72,7 +75,7 @@ public final class MemberFlags {
             throw new SettingException("--data-dir '" + directory + "' begins or ends with a blank or a quote: remove"
                     + " that, or create the directory if this is its name");
         }
-        if (dataDirectory == null && Files.isDirectory(Path.of(name + ".etcd", "member"))) {
+        if ((dataDirectory == null || isDirectoryOfPackage) && Files.isDirectory(Path.of(name + ".etcd", "member"))) {
             throw new SettingException("there is no --data-dir, and this node would serve an empty store beside etcd's "
                     + name + ".etcd: restore etcd's snapshot, or say --data-dir " + directory);
         }

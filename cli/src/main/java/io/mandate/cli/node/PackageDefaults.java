@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -17,6 +19,7 @@ import java.util.function.Function;
  */
 final class PackageDefaults {
     private final Findings findings;
+    private final Set<String> filled = new HashSet<>();
 
     /** Whether the user has named another file than the package. */
     private boolean hasTwoFiles;
@@ -71,10 +74,17 @@ final class PackageDefaults {
             settings.remove(fallback.name());
             String name = Setting.withoutDefault(fallback.name());
             Setting given = settings.putIfAbsent(name, fallback.named(name));
-            if (given != null && name.equals("data-dir")) {
+            if (given == null) {
+                filled.add(name);
+            } else if (name.equals("data-dir")) {
                 requireNoDataLeft(given, fallback);
             }
         }
+    }
+
+    /** Whether a setting has its value from the package. */
+    boolean gave(String name) {
+        return filled.contains(name);
     }
 
     /**

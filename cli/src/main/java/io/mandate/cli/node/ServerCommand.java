@@ -137,6 +137,7 @@ public final class ServerCommand implements Callable<Integer> {
         sources.judgeUnserved(flags::holds);
         findings.attempt(logLevel::level);
         findings.attempt(() -> NodeFlags.oneOf("--log-format", logFormat, "console", "json"));
+        flags.member.isDirectoryOfPackage = sources.isOfPackage("data-dir");
         if (!sources.has("initial-cluster-token")) {
             flags.member.useStoredToken();
         }

@@ -32,6 +32,7 @@ final class SettingSources {
     private final CommandLine command;
     private final SettingNames names;
     private final Findings findings = new Findings();
+    private final PackageDefaults defaults = new PackageDefaults(findings);
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final List<Setting> unserved = new ArrayList<>();
 
@@ -58,7 +59,6 @@ final class SettingSources {
         all.addAll(SettingArguments.read(arguments, names, findings));
         all.removeIf(this::isUnset);
         all.sort(Comparator.comparing(Setting::source));
-        PackageDefaults defaults = new PackageDefaults(findings);
         all.addAll(defaults.readFiles(all, file -> SettingsFile.read(file, names, findings)));
         all.removeIf(this::isUnset);
         all.sort(Comparator.comparing(Setting::source));
@@ -148,11 +148,14 @@ final class SettingSources {
                 .map(flag -> flag.group().substring(2))
                 .distinct()
                 .flatMap(name -> Optional.ofNullable(settings.get(SettingNames.canonical(name))).stream())
-                .filter(setting ->
-                        setting.source() != Source.FLAG || setting.origin().contains(Setting.DEFAULT))
+                .filter(setting -> setting.source() != Source.FLAG || isOfPackage(setting.name()))
                 .map(setting -> "--" + setting.name() + " is set by " + setting.origin())
                 .toList();
         return origins.isEmpty() ? message : message + " (" + String.join(", ", origins) + ")";
+    }
+
+    boolean isOfPackage(String name) {
+        return defaults.gave(name);
     }
 
     boolean has(String name) {

@@ -150,7 +150,7 @@ final class SettingsFile {
         }
         if (EtcdFlag.isAlwaysIgnored(name)) {
             if (!entry.getValueNode().getTag().equals(Tag.NULL)) {
-                settings.add(new Setting(name, EtcdFlag.ANY, Setting.Source.FILE, origin));
+                settings.add(new Setting(name, "any value", Setting.Source.FILE, origin));
             }
             return;
         }

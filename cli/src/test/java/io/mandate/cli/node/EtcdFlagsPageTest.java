@@ -60,7 +60,7 @@ class EtcdFlagsPageTest {
         String verdict = switch (first.harmless()) {
             case EtcdFlag.ANY -> "ignores";
             case "" -> "**refuses**";
-            default -> "**refuses** all but `" + first.harmless() + "`";
+            default -> "**refuses** all but `" + first.harmless().replace("\\", "") + "`";
         };
         String unless = first.unless() == EtcdFlag.Unless.NEVER ? "" : ", unless " + first.unless().text;
         return "| " + listed(flags.stream().map(EtcdFlag::name)) + " | " + verdict + unless + " | " + first.reason()

@@ -144,6 +144,16 @@ class PackageDefaultsTest {
     }
 
     @Test
+    void thePackagesDirectoryDoesNotBeginEmptyBesideTheDefaultOneOfEtcd() throws IOException {
+        withFile("n1.etcd", "member/snap/db");
+
+        assertThatThrownBy(() -> start(
+                        Packaging.IMAGE,
+                        Map.of("ETCD_NAME", directory.resolve("n1").toString())))
+                .hasMessageContaining("beside etcd's");
+    }
+
+    @Test
     void theUserMayNameThePackagesDirectoryByAnotherPath() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), withFile("data", "identity"));
 
