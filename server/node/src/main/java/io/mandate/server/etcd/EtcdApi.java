@@ -70,6 +70,9 @@ public final class EtcdApi implements AutoCloseable {
     /** etcd's difference between the largest message and the largest request, which so gets etcd's error. */
     static final int MESSAGE_BYTES_SLACK = 512 << 10;
 
+    /** A long answer waits until others are read, which can take much longer than a request may. */
+    private static final long LONG_ANSWER_WAIT_MILLIS = 60_000;
+
     /** Logins, and new JWTs, that wait for a thread: some seconds of work. */
     private static final int LOGINS_WAITING_MAX = 1_000;
 
@@ -129,8 +132,8 @@ public final class EtcdApi implements AutoCloseable {
                 memory.allowance(Share.UNSENT),
                 scheduler,
                 raft.requestTimeoutMillis());
-        this.references = new AnswerRoom(
-                answers.limits(), memory.allowanceOfLongAnswers(), scheduler, raft.requestTimeoutMillis());
+        this.references =
+                new AnswerRoom(answers.limits(), memory.allowanceOfLongAnswers(), scheduler, LONG_ANSWER_WAIT_MILLIS);
         this.refusals = refusals;
         this.quotas = replicas.stream()
                 .map(replica -> new Quota(replica, groupQuotaBytes, groups.size(), answers.limits()))

@@ -319,7 +319,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
                                         .build(),
                                 keyspace.eventsOf(revision, query),
                                 bytesMax))
-                .thenCompose(answer -> send(watchId, watcher, answer))
+                .thenCompose(answer -> sendLong(watchId, watcher, answer))
                 .exceptionally(EtcdErrors::of)
                 .thenAccept(status -> {
                     // Every etcd client knows what to do about a compaction: read again, and watch from there.
@@ -343,7 +343,7 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
         return watched.get(watchId) == watcher;
     }
 
-    private synchronized CompletionStage<Status> send(long watchId, Watched watcher, LongAnswer answer) {
+    private synchronized CompletionStage<Status> sendLong(long watchId, Watched watcher, LongAnswer answer) {
         if (ended || responses.isCancelled() || !isCurrent(watchId, watcher) || !isAllowed(watchId, watcher)) {
             answer.abort("the watcher is cancelled");
             return CompletableFuture.completedFuture(Status.OK);

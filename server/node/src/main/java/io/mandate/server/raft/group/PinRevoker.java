@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *   <caption>When a pin that is in the way is revoked</caption>
  *   <tr><th>holder</th><th>after it has read nothing for</th><th>after it was awaited for</th></tr>
  *   <tr><td>read, hash</td><td>–</td><td>3 s</td></tr>
- *   <tr><td>answer</td><td>3 s</td><td>0.1 s</td></tr>
+ *   <tr><td>answer</td><td>10 s</td><td>0.1 s</td></tr>
  *   <tr><td>backup</td><td>3 s</td><td>3 s; the next one is spooled</td></tr>
  *   <tr><td>spooled backup</td><td>3 s</td><td>a minute</td></tr>
  *   <tr><td>the node's snapshot</td><td>10 s, if it is awaited; twice as long each time in a row</td><td>–</td></tr>
@@ -42,6 +42,9 @@ final class PinRevoker {
     private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long SNAPSHOT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The buffers of a socket hide the progress of a slow client for seconds. */
+    private static final long ANSWER_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final class Times {
         long progress;
@@ -125,7 +128,8 @@ final class PinRevoker {
 
     private long idleNanosMax(Pin.Holder holder, boolean awaited) {
         return switch (holder) {
-            case ANSWER, BACKUP, SPOOLED_BACKUP -> SHORT_NANOS;
+            case ANSWER -> ANSWER_IDLE_NANOS;
+            case BACKUP, SPOOLED_BACKUP -> SHORT_NANOS;
             case SNAPSHOT -> awaited ? snapshotIdleNanosMax : Long.MAX_VALUE;
             case READ, HASH, OTHER -> Long.MAX_VALUE;
         };

@@ -60,7 +60,7 @@ class PinRevokerTest {
         "HASH, false, true, 3",
         "READ, false, true, 3",
         "ANSWER, true, false, 1000",
-        "ANSWER, false, false, 3",
+        "ANSWER, false, false, 10",
         "ANSWER, true, true, 1",
         "OTHER, true, true, 60"
     })
