@@ -32,8 +32,8 @@ final class Meters {
     private static final Pattern SAMPLE = Pattern.compile("(\\w+)(\\{.*})? \\S+");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
 
-    /** Only the leader has this one, after its first heartbeat was answered. */
-    private static final String OF_HEARTBEATS = "etcd_network_peer_round_trip_time_seconds_count";
+    /** A node has this one after its first ping was answered. */
+    private static final String OF_PINGS = "etcd_network_peer_round_trip_time_seconds_count";
 
     /** The meters of a job appear when it is started, and this one is the last. */
     private static final String LAST_OF_A_JOB = "mandate.client.job.paused";
@@ -58,7 +58,7 @@ final class Meters {
             // Some meters appear with their first event.
             first.get("/readyz");
             first.post("/v3/kv/put", "{\"key\": \"YQ==\"}");
-            await(() -> metrics.call().contains(OF_HEARTBEATS));
+            await(() -> metrics.call().contains(OF_PINGS));
             metrics.call().lines().forEach(line -> addLine(offers, line));
         }
         if (!System.getProperty("os.name").equals("Linux")) {
