@@ -50,8 +50,7 @@ final class Failures {
         }
         if (failure instanceof OutOfMemoryError) {
             long heapBytes = Runtime.getRuntime().maxMemory();
-            return "the heap of " + (heapBytes >> 20) + " MB is too small. For a snapshot, use the heap of the nodes"
-                    + " that saved it; else try " + MemoryBudget.optionFor(heapBytes);
+            return "the heap of " + (heapBytes >> 20) + " MB is too small: try " + MemoryBudget.optionFor(heapBytes);
         }
         if (failure instanceof StatusRuntimeException refused) {
             return refused.getStatus().getCode() + ": " + refused.getStatus().getDescription()

@@ -92,12 +92,12 @@ class OutputFormatsTest {
             */saved|*|*
             $ snapshot status DIR/saved
             {'taken':'*Z','cluster':'*','group':0,'revision':4,'hash':*,'keys':0,'leases':1,'users':0,\
-            'revisionString':'4'}
-            *Z|*|0|4|*|0|1|0
+            'sizeBytes':*,'heapMegabytes':128,'revisionString':'4'}
+            *Z|*|0|4|*|0|1|0|*|128
             $ snapshot restore DIR/saved --data-dir DIR/new
             {'taken':'*Z','cluster':'*','name':'default','dataDir':'*/new','initialCluster':'default=*',\
-            'initialClusterToken':'*','groups':1}
-            *Z|*|default|*/new|default=*|*|1
+            'initialClusterToken':'*','groups':1,'heapMegabytes':128}
+            *Z|*|default|*/new|default=*|*|1|128
             $ leader e AT
             {'election':'e'}
             e|-|-

@@ -15,9 +15,11 @@ import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.backup.BackupFile;
+import io.mandate.server.backup.BackupSurvey;
 import io.mandate.server.backup.Restore;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.log.FailedLogException;
+import io.mandate.server.memory.DataSize;
 import io.mandate.server.raft.IdentityException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -109,11 +111,18 @@ final class RestoreCommand implements Callable<Integer> {
             long size = Files.size(file);
             BackupFile backup = BackupFile.open(file, read -> progress.bytes("checking", read, size));
             int formerMembers = backup.membersOfEtcd();
-            long clusterId = Restore.fromBackup(
-                    backup,
-                    recovery,
-                    cluster.stopped(member.dataDirectory(), backup.groups()),
-                    read -> progress.bytes("restoring", read, size));
+            DataSize data = BackupSurvey.of(backup, Long.MAX_VALUE, read -> progress.bytes("measuring", read, size))
+                    .size();
+            long clusterId;
+            try {
+                clusterId = Restore.fromBackup(
+                        backup,
+                        recovery,
+                        cluster.stopped(member.dataDirectory(), backup.groups()),
+                        read -> progress.bytes("restoring", read, size));
+            } catch (OutOfMemoryError full) {
+                throw HeapAdvice.tooSmall(data);
+            }
             progress.clear();
             if (bump == null && aboveToken == null) {
                 spec.commandLine().getErr().println(LEAP_NOTICE);
@@ -127,8 +136,9 @@ final class RestoreCommand implements Callable<Integer> {
                         .println(MEMBERS_NOTICE.formatted(
                                 formerMembers, cluster.peerUrls().size()));
             }
+            spec.commandLine().getErr().println(HeapAdvice.forNodes(data));
             spec.commandLine().getErr().flush();
-            print(backup, Long.toHexString(clusterId), cluster);
+            print(backup, Long.toHexString(clusterId), cluster, data);
             return ExitCode.OK;
         } catch (IOException failed) {
             throw new NodeException("cannot restore: " + DiskFault.reason(failed));
@@ -152,7 +162,7 @@ final class RestoreCommand implements Callable<Integer> {
                 : recovery.above(Bounds.within("--above-token", aboveToken, 1, RevisionClock.ABOVE_MAX));
     }
 
-    private void print(BackupFile backup, String clusterId, InitialCluster cluster) {
+    private void print(BackupFile backup, String clusterId, InitialCluster cluster, DataSize data) {
         String members = new TreeMap<>(cluster.peerUrls())
                 .entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
         output.print(
@@ -163,7 +173,8 @@ final class RestoreCommand implements Callable<Integer> {
                         .with("dataDir", member.dataDirectory().toString())
                         .with("initialCluster", members)
                         .with("initialClusterToken", cluster.token())
-                        .with("groups", backup.groups()),
+                        .with("groups", backup.groups())
+                        .with("heapMegabytes", data.heapMegabytes()),
                 "restored the data (taken: " + backup.takenText() + ") for cluster " + clusterId
                         + "; every member must print this id. Start it with your other settings and:",
                 "mandate server --name " + cluster.name() + " --data-dir " + member.dataDirectory()

@@ -10,6 +10,7 @@ import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.backup.BackupFile;
+import io.mandate.server.backup.BackupSurvey;
 import io.mandate.server.files.DiskFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code mandate snapshot}. */
 @Command(
@@ -27,21 +30,35 @@ import picocli.CommandLine.Parameters;
         subcommands = {SaveCommand.class, RestoreCommand.class},
         synopsisSubcommandLabel = "COMMAND")
 public final class SnapshotCommand {
+    @Spec
+    private CommandSpec spec;
 
     @Command(
             name = "status",
-            description = "Check a snapshot of Mandate or of etcd, and print what each of its groups contains.",
+            description = "Check a snapshot of Mandate or of etcd, print what each group contains, and which heap "
+                    + "a node needs for it.",
             mixinStandardHelpOptions = true)
     int status(@Parameters(paramLabel = "FILE", description = "The snapshot.") Path file, @Mixin Output output) {
         List<Fields> groups = new ArrayList<>();
         try {
             BackupFile backup = BackupFile.open(file);
-            backup.forEachGroup((keyspace, group) -> groups.add(describe(backup, group, keyspace)));
+            BackupSurvey survey = BackupSurvey.of(backup, Long.MAX_VALUE, read -> {});
+            try {
+                backup.forEachGroup((keyspace, group) -> groups.add(describe(backup, group, keyspace)
+                        .with("sizeBytes", survey.bytesOf(group))
+                        .with("heapMegabytes", survey.size().heapMegabytes())));
+            } catch (OutOfMemoryError full) {
+                throw HeapAdvice.tooSmall(survey.size());
+            }
+            output.print(groups);
+            if (output.isTable()) {
+                spec.commandLine().getErr().println(HeapAdvice.forNodes(survey.size()));
+                spec.commandLine().getErr().flush();
+            }
+            return ExitCode.OK;
         } catch (IOException failed) {
             throw new NodeException("cannot read the snapshot: " + DiskFault.reason(failed));
         }
-        output.print(groups);
-        return ExitCode.OK;
     }
 
     /** The hash is that of {@code etcdctl endpoint hashkv} at the revision. */

@@ -23,6 +23,7 @@ import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.api.TxnOperation;
+import io.mandate.keyspace.index.Version;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
 import io.mandate.keyspace.state.AnswerForecast;
@@ -48,6 +49,9 @@ public final class Keyspace {
      * and it falls towards 1 as values grow: 1.2 for 100 bytes, 1.04 for 1,000.
      */
     public static final double HEAP_BYTES_PER_SIZE_BYTE_MAX = 1.75;
+
+    /** What {@link #sizeBytes} counts for each version beside its key and value. */
+    public static final int VERSION_OVERHEAD_BYTES = Version.OVERHEAD_BYTES;
 
     private final State state;
     private final Applier applier;

@@ -14,15 +14,32 @@ import io.mandate.keyspace.state.State;
 import io.mandate.keyspace.state.StateBuilder;
 import io.mandate.keyspace.state.StateHeader;
 import io.mandate.keyspace.state.Trimmer;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds a keyspace from the content of another store, with that store's revisions: first the leases, then the changes
  * in their order. Each method throws {@link MalformedDataException} for what no store can have held. Not thread-safe.
  */
 public final class KeyspaceImport {
-    private final StateBuilder builder = new StateBuilder(KeyspaceLimits.DEFAULT);
+    private final StateBuilder builder;
+
+    /** The keys whose newest version so far is on a lease that does not exist, with its id. */
+    private final SortedMap<Bytes, Long> orphans = new TreeMap<>();
+
     private long revision = 1;
     private long grants;
+
+    public KeyspaceImport() {
+        this(null);
+    }
+
+    /** @param versions if not null, it gets each version, a tombstone with the number 0, and no key is kept */
+    public KeyspaceImport(@Nullable Consumer<KeyValue> versions) {
+        this.builder = new StateBuilder(KeyspaceLimits.DEFAULT, versions);
+    }
 
     public void auth(AuthState auth) {
         builder.auth(auth, 0);
@@ -38,6 +55,11 @@ public final class KeyspaceImport {
         if (put.createRevision() < 1 || put.createRevision() > put.modRevision() || put.version() < 1) {
             throw new MalformedDataException("the key " + put.key() + " has the create revision " + put.createRevision()
                     + " and the version " + put.version() + " at revision " + put.modRevision());
+        }
+        if (put.leaseId() == 0 || builder.hasLease(put.leaseId())) {
+            orphans.remove(put.key());
+        } else {
+            orphans.put(put.key(), put.leaseId());
         }
         Version older = builder.newestVersion(keyOf(put.key()));
         builder.addVersion(
@@ -55,6 +77,7 @@ public final class KeyspaceImport {
     /** Adds the deletion of a key, whose put a compaction may have removed. */
     public void delete(Bytes key, long modRevision) {
         advanceTo(modRevision);
+        orphans.remove(key);
         Version older = builder.newestVersion(keyOf(key));
         builder.addVersion(
                 Version.tombstone(older == null ? key.sharedArray() : older.key(), modRevision, older), true);
@@ -83,11 +106,10 @@ public final class KeyspaceImport {
             keyspace.apply(1, 1, Request.of(new Command.Compact(compactedRevision)));
             new Trimmer(state).trim(Integer.MAX_VALUE);
         }
-        for (Version newest : state.newestVersions()) {
-            if (newest.leaseId() != 0 && state.lease(newest.leaseId()).isEmpty()) {
-                throw new MalformedDataException("the key " + Bytes.owning(newest.key()) + " is on the lease "
-                        + Long.toHexString(newest.leaseId()) + ", which does not exist, so it would never end");
-            }
+        if (!orphans.isEmpty()) {
+            throw new MalformedDataException("the key " + orphans.firstKey() + " is on the lease "
+                    + Long.toHexString(orphans.values().iterator().next())
+                    + ", which does not exist, so it would never end");
         }
         return keyspace;
     }

@@ -151,6 +151,7 @@ public final class Node implements AutoCloseable {
         parts.add(scheduler::shutdownNow);
         host.replicas().forEach(replica -> AutoCompactor.start(options.autoCompaction(), replica, scheduler));
         CompletableFuture.allOf(host.replicas().stream().map(this::published).toArray(CompletableFuture<?>[]::new))
+                .thenRun(api::tellIfFull)
                 .thenRun(() -> ready.complete(null));
         // A leader without its lease keeper would neither renew nor expire leases, and watches without their hub would
         // stay silent. So the node does not wait for its owner to close it.

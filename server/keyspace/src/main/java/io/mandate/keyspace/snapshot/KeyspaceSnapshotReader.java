@@ -1,6 +1,7 @@
 package io.mandate.keyspace.snapshot;
 
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.MalformedDataException;
@@ -18,6 +19,7 @@ import io.mandate.keyspace.state.StateHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +44,12 @@ public final class KeyspaceSnapshotReader {
     private int skippedBytes;
 
     public KeyspaceSnapshotReader(KeyspaceLimits limits) {
-        this.state = new StateBuilder(limits);
+        this(limits, null);
+    }
+
+    /** @param versions if not null, it gets each version, a tombstone with the number 0, and the state has no keys */
+    public KeyspaceSnapshotReader(KeyspaceLimits limits, @Nullable Consumer<KeyValue> versions) {
+        this.state = new StateBuilder(limits, versions);
         frame.limit(SnapshotFormat.PREAMBLE_BYTES);
     }
 

@@ -2,6 +2,7 @@ package io.mandate.keyspace.state;
 
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.AuthState;
+import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Recovery;
@@ -12,6 +13,7 @@ import io.mandate.keyspace.index.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a state from the content of a snapshot, in the order in which snapshots have it. Not thread-safe. */
@@ -20,9 +22,12 @@ public final class StateBuilder {
     private final List<Member> members = new ArrayList<>();
     private final List<Alarm> alarms = new ArrayList<>();
     private final List<Answer> answers = new ArrayList<>();
+    private final @Nullable Consumer<KeyValue> versions;
 
-    public StateBuilder(KeyspaceLimits limits) {
+    /** @param versions if not null, it gets each version, and the state has no keys */
+    public StateBuilder(KeyspaceLimits limits, @Nullable Consumer<KeyValue> versions) {
         this.state = new State(limits);
+        this.versions = versions;
     }
 
     /** The size of the data so far. */
@@ -59,6 +64,10 @@ public final class StateBuilder {
         state.leases.start(new LeaseEntry(leaseId, ttlMillis, grantIndex, endNanos));
     }
 
+    public boolean hasLease(long leaseId) {
+        return state.leases.get(leaseId) != null;
+    }
+
     /** Adds a client session, before its answers. */
     public void addSession(long sessionId, long forgottenSequence) {
         state.sessions.restore(sessionId, forgottenSequence);
@@ -80,6 +89,10 @@ public final class StateBuilder {
      * @param inHistory whether the version is a change at or after the compacted revision
      */
     public void addVersion(Version version, boolean inHistory) {
+        if (versions != null) {
+            versions.accept(version.toKeyValue());
+            return;
+        }
         state.index.push(version);
         state.added(version);
         if (version.older() == null) {

@@ -1,6 +1,7 @@
 package io.mandate.server.backup;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
@@ -21,8 +22,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file of a {@link Backup}, a {@link BareSnapshot} or an {@link EtcdSnapshot}, whose digest is right.
@@ -149,24 +152,26 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
 
     /** Loads the keyspaces into memory, one after the other, and passes each with the number of its group. */
     public void forEachGroup(ObjIntConsumer<Keyspace> action) throws IOException {
-        forEachGroup(read -> {}, action);
+        forEachGroup(read -> {}, null, action);
     }
 
-    void forEachGroup(LongConsumer progress, ObjIntConsumer<Keyspace> action) throws IOException {
+    /** If {@code versions} is not null, it gets the versions of the keys, and the keyspaces have none. */
+    void forEachGroup(LongConsumer progress, @Nullable Consumer<KeyValue> versions, ObjIntConsumer<Keyspace> action)
+            throws IOException {
         long read = HEADER_BYTES;
         try (DataInputStream in = stream(file)) {
             long magic = in.readLong();
             if (magic == BareSnapshot.MAGIC) {
-                action.accept(BareSnapshot.read(file, Files.size(file) - Sha256.BYTES, progress), 0);
+                action.accept(BareSnapshot.read(file, Files.size(file) - Sha256.BYTES, progress, versions), 0);
                 return;
             }
             if (magic != Backup.MAGIC) {
-                action.accept(EtcdSnapshot.read(file, progress), 0);
+                action.accept(EtcdSnapshot.read(file, progress, versions), 0);
                 return;
             }
             in.skipNBytes(HEADER_BYTES - Long.BYTES);
             for (int group = 0; group < groups; group++) {
-                KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
+                KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT, versions);
                 for (int length = in.readInt(); length > 0; length = in.readInt()) {
                     reader.accept(ByteBuffer.wrap(in.readNBytes(length)));
                     read += Integer.BYTES + (long) length;

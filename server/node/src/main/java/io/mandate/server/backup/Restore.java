@@ -77,6 +77,11 @@ public final class Restore {
         }
     }
 
+    /** Why a restore without options would refuse a group of a backup. */
+    static Optional<String> objectionByDefault(BackupFile backup, Keyspace saved, Instant now) {
+        return objection(Recovery.SAFE.from(ClockCheck.micros(backup.taken())), saved, now);
+    }
+
     private static RevisionClock clockOf(Recovery recovery, Keyspace saved) {
         return recovery.clockAtBegin(saved.revisionClock(), saved.revision());
     }
@@ -104,7 +109,7 @@ public final class Restore {
                         + " " + recovery.aboveToken(),
                 now);
         AtomicLong fence = new AtomicLong();
-        backup.forEachGroup(progress, (keyspace, group) -> {
+        backup.forEachGroup(progress, null, (keyspace, group) -> {
             check.accept(keyspace, group);
             if (group == 0 && keyspace.auth().isEnabled()) {
                 fence.set(keyspace.auth().version());

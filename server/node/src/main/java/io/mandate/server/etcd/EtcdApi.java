@@ -266,6 +266,11 @@ public final class EtcdApi implements AutoCloseable {
         return answers.hasWaiting() || references.hasWaiting();
     }
 
+    /** Logs each group whose data leave no room for a write. */
+    public void tellIfFull() {
+        IntStream.range(0, quotas.size()).forEach(group -> quotas.get(group).tellIfExceeded(group));
+    }
+
     /** Each group's share of the space quota. */
     public long groupQuotaBytes() {
         return groupQuotaBytes;

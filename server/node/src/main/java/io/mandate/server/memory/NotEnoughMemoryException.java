@@ -11,4 +11,11 @@ public final class NotEnoughMemoryException extends UncheckedIOException {
     NotEnoughMemoryException(String message) {
         super(message, new IOException("the heap is full"));
     }
+
+    /** Names the heap for a snapshot that could not be loaded, and was then measured. */
+    public static NotEnoughMemoryException forSnapshot(DataSize size) {
+        return new NotEnoughMemoryException("the data do not fit into the heap of "
+                + (Runtime.getRuntime().maxMemory() >> 20) + " MB: their snapshot takes " + size.text() + ". Use "
+                + size.heapOption() + ", or the heap of the other members if that is larger");
+    }
 }

@@ -1,6 +1,7 @@
 package io.mandate.server.migration;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
@@ -10,7 +11,9 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file that is the snapshot of one keyspace, without a header of its own. The data directories of 5c16062 have such
@@ -33,7 +36,13 @@ public final class BareSnapshot {
      * @throws MalformedDataException if the snapshot is damaged or incomplete
      */
     public static Keyspace read(Path file, long size, LongConsumer progress) throws IOException {
-        KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
+        return read(file, size, progress, null);
+    }
+
+    /** As {@link #read(Path, long, LongConsumer)}; {@code versions}, if not null, gets the keys instead. */
+    public static Keyspace read(Path file, long size, LongConsumer progress, @Nullable Consumer<KeyValue> versions)
+            throws IOException {
+        KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT, versions);
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             reader.accept(ByteBuffer.wrap(in.readNBytes(PREAMBLE_BYTES)));
             // The reader refuses anything after the last frame. No frame is empty, so the zeros begin at a length of 0.

@@ -45,7 +45,7 @@ final class EtcdSnapshotForms {
                     ByteBuffer.wrap(content, at, HEADER_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN);
             header.putLong(CHECKSUM_AT, (Long) CHECKSUM.call(header));
         }
-        SnapshotForms.use(EtcdSnapshot.read(Files.write(file, content), bytes -> {}));
+        SnapshotForms.use(EtcdSnapshot.read(Files.write(file, content), bytes -> {}, null));
     }
 
     /** Two headers; a branch; below it a leaf that has every bucket within it, and overflows into two more pages. */

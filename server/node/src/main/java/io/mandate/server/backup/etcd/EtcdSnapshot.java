@@ -2,6 +2,7 @@ package io.mandate.server.backup.etcd;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.KeyspaceImport;
+import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.server.files.Sha256;
 import java.io.IOException;
@@ -13,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A snapshot of etcd: its bbolt database, followed by the SHA-256 of that, which the caller checks. */
 public final class EtcdSnapshot {
@@ -54,9 +57,11 @@ public final class EtcdSnapshot {
      * Loads the keys with their history, the leases, the users and the roles.
      *
      * @param progress is told how many bytes have been read
+     * @param versions if not null, it gets the versions of the keys in the place of the keyspace
      * @throws IOException if something is damaged, unknown or beyond a limit; the message says what
      */
-    public static Keyspace read(Path file, LongConsumer progress) throws IOException {
+    public static Keyspace read(Path file, LongConsumer progress, @Nullable Consumer<KeyValue> versions)
+            throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             BoltBuckets buckets = new BoltBuckets(new BoltPages(channel, progress));
             if (!buckets.names().containsAll(Set.of("key", "meta"))) {
@@ -68,7 +73,7 @@ public final class EtcdSnapshot {
                 }
             }
             long compactedRevision = EtcdMeta.compactedRevision(buckets);
-            KeyspaceImport keyspace = new KeyspaceImport();
+            KeyspaceImport keyspace = new KeyspaceImport(versions);
             keyspace.auth(EtcdAuth.read(buckets));
             buckets.forEach("lease", (place, record) -> EtcdLeases.add(place, record, keyspace));
             buckets.forEach("key", (place, record) -> EtcdKeys.add(place, record, keyspace));

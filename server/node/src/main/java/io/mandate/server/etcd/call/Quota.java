@@ -11,6 +11,7 @@ import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.memory.AnswerLimits;
+import io.mandate.server.memory.DataSize;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.memory.Share;
 import io.mandate.server.raft.Replica;
@@ -33,14 +34,9 @@ public final class Quota implements StateMachineListener {
     /** What the keyspace counts for a change beside its key and value. */
     private static final int CHANGE_BYTES = 100;
 
-    /** The leader's deadline of a lease, in arrays that double as they grow. Any member may become the leader. */
-    private static final int LEASE_CLOCK_BYTES = 128;
+    private static final int LEASE_BYTES = 56 + DataSize.LEASE_CLOCK_BYTES;
 
-    private static final int LEASE_BYTES = 56 + LEASE_CLOCK_BYTES;
-
-    private static final int COPIES = 16;
-
-    /** For the largest values the bound of {@link #COPIES} is too low: so many of them may take all of the share. */
+    /** For the largest values the bound of {@link DataSize#COPIES} is too low: so many may take the whole share. */
     private static final int COPIES_OF_LARGEST = 8;
 
     /** Smaller writes are not reserved: the limit of calls in progress bounds their sum. */
@@ -120,7 +116,7 @@ public final class Quota implements StateMachineListener {
     }
 
     private long heapBytes(Keyspace keyspace) {
-        return keyspace.heapBytes() + (long) LEASE_CLOCK_BYTES * keyspace.leaseCount();
+        return keyspace.heapBytes() + (long) DataSize.LEASE_CLOCK_BYTES * keyspace.leaseCount();
     }
 
     /**
@@ -132,6 +128,27 @@ public final class Quota implements StateMachineListener {
                 || heapBytes(keyspace) + moreBytes > heapBytesMax;
     }
 
+    /** Logs if the next write would be refused. It raises no alarm, so a restart with more room is all it takes. */
+    public void tellIfExceeded(int group) {
+        Keyspace keyspace = replica.keyspace();
+        boolean isTrimming = keyspace.trimmedRevision() < keyspace.compactedRevision();
+        long leavingBytes = isTrimming ? keyspace.sizeInQuotaBytes() - keyspace.sizeInUseBytes() : 0;
+        if (!exceeds(keyspace, CHANGE_BYTES - leavingBytes, 0)) {
+            return;
+        }
+        long bytes = keyspace.sizeInQuotaBytes();
+        long memoryBytes = Math.max(bytes + besideBytes(keyspace), heapBytes(keyspace) / 3 * 2);
+        DataSize size = new DataSize(bytes, memoryBytes, 0).times(groups);
+        LOG.error(
+                "data-above-quota group={} size-bytes={} quota-bytes={} effect=\"writes are refused\" remedy=\"start"
+                        + " each member with at least {} and --quota-backend-bytes {}, or delete and compact\"",
+                group,
+                bytes,
+                quotaBytes,
+                size.heapOption(),
+                size.quotaBytes());
+    }
+
     /**
      * The shares serve a value that is larger than they are, one at a time each: in a request, a log entry, an answer,
      * a snapshot. A heap of less than 64 such values keeps room for those copies by storing fewer of the largest
@@ -139,8 +156,8 @@ public final class Quota implements StateMachineListener {
      */
     private boolean lacksRoomForCopies(Keyspace keyspace, long moreBytes, int requestBytes) {
         long each = requestBytes / groups;
-        long copies =
-                Math.max(Math.min(COPIES * each, shareBytes * 3 / 4), Math.min(COPIES_OF_LARGEST * each, shareBytes));
+        long copies = Math.max(
+                Math.min(DataSize.COPIES * each, shareBytes * 3 / 4), Math.min(COPIES_OF_LARGEST * each, shareBytes));
         return heapBytes(keyspace) + moreBytes + copies > heapBytesMax;
     }
 

@@ -8,7 +8,10 @@ import io.mandate.raft.Snapshot;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.PrivateFiles;
+import io.mandate.server.memory.DataSize;
+import io.mandate.server.memory.KeyCount;
 import io.mandate.server.memory.MemoryBudget;
+import io.mandate.server.memory.NotEnoughMemoryException;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
@@ -203,6 +206,16 @@ public final class SnapshotFiles {
             Keyspace content = reader.readKeyspace(
                     new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT), bytes -> memory.requireRoomFor(bytes, groups));
             return new Loaded(reader.stored(), content);
+        } catch (NotEnoughMemoryException tooLarge) {
+            throw NotEnoughMemoryException.forSnapshot(measure(file).times(groups));
+        }
+    }
+
+    private DataSize measure(Path file) {
+        try (SnapshotReader reader = open(file)) {
+            KeyCount keys = new KeyCount();
+            return keys.with(
+                    reader.readKeyspace(new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT, keys), bytes -> {}));
         }
     }
 

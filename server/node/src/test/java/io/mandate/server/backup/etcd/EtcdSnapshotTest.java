@@ -11,6 +11,7 @@ import io.mandate.etcdapi.User;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.server.backup.BackupFile;
+import io.mandate.server.backup.BackupSurvey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -76,6 +77,12 @@ class EtcdSnapshotTest {
         assertThatThrownBy(() -> read(content))
                 .isInstanceOf(IOException.class)
                 .hasMessageContainingAll("etcd.db", cause);
+        assertThatThrownBy(this::survey).isInstanceOf(IOException.class).hasMessageContainingAll("etcd.db", cause);
+    }
+
+    /** Of the file that was read last. */
+    private BackupSurvey survey() throws IOException {
+        return BackupSurvey.of(BackupFile.open(directory.resolve("etcd.db")), Long.MAX_VALUE, read -> {});
     }
 
     private void assertRefused(ByteBuffer database, String cause) {
@@ -94,6 +101,14 @@ class EtcdSnapshotTest {
         Path file = Files.write(directory.resolve("grown.db"), BoltImage.sealed(grown.database()));
 
         assertThat(BackupFile.open(file).membersOfEtcd()).isEqualTo(2);
+    }
+
+    @Test
+    void aSurveyMeasuresWhatTheQuotaCountsAndAcceptsALeaseThatOnlyHistoryNames() throws IOException {
+        Keyspace keyspace = read(image().with("key", place(4, ""), put(4, 7))
+                .with("key", place(5, "t"), key().build().toByteArray()));
+
+        assertThat(survey().size().bytes()).isEqualTo(404).isEqualTo(keyspace.sizeInQuotaBytes());
     }
 
     @Test
