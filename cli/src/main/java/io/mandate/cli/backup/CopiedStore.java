@@ -66,8 +66,14 @@ final class CopiedStore {
                 .getRevision();
     }
 
+    /** The first request of a copy, so its failure has left nothing incomplete. */
     long count() {
-        return range(request(keys).setCountOnly(true)).getCount();
+        try {
+            return range(request(keys).setCountOnly(true)).getCount();
+        } catch (StatusRuntimeException failed) {
+            Status status = failed.getStatus();
+            throw new StoreException(describe(status) + (needsLogin(status) ? "; " + loginRemedy() : ""), failed);
+        }
     }
 
     RangeResponse range(RangeRequest.Builder request) {
@@ -155,16 +161,29 @@ final class CopiedStore {
     /** Ends the copy after a request has failed, with the remedy for its kind. */
     StoreException failed(Status status) {
         String remedy = String.valueOf(status.getDescription()).contains("space exceeded")
-                ? "give it a larger --quota-backend-bytes, disarm its alarm"
-                : switch (status.getCode()) {
-                    case PERMISSION_DENIED, UNAUTHENTICATED -> "name a user who may use these keys in its address";
-                    default -> "see to that";
-                };
+                ? "start that store with a larger --quota-backend-bytes, disarm its alarm"
+                : needsLogin(status) ? loginRemedy() : "see to that";
         return failed(status, "The copy is incomplete: " + remedy + ", and " + BEGIN_AGAIN);
     }
 
     /** Ends the copy after a request has failed. */
     StoreException failed(Status status, String remedy) {
-        return new StoreException(option + ": " + status.getCode() + ": " + status.getDescription() + ". " + remedy);
+        return new StoreException(describe(status) + ". " + remedy);
+    }
+
+    private String describe(Status status) {
+        return option + ": " + status.getCode() + ": " + status.getDescription();
+    }
+
+    /** etcd calls a missing user and a wrong password invalid arguments. */
+    private static boolean needsLogin(Status status) {
+        return status.getCode() == Status.Code.PERMISSION_DENIED
+                || status.getCode() == Status.Code.UNAUTHENTICATED
+                || String.valueOf(status.getDescription())
+                        .matches("(?s).*(user name is empty|authentication failed).*");
+    }
+
+    private String loginRemedy() {
+        return "name a user who may use these keys with " + option + "-user, or with --user for both stores";
     }
 }

@@ -1,7 +1,9 @@
 package io.mandate.cli.backup;
 
 import io.mandate.cli.arguments.Bounds;
+import io.mandate.cli.arguments.DurationConverter;
 import io.mandate.cli.client.Keys;
+import io.mandate.cli.client.Remedies;
 import io.mandate.cli.client.StoreClient;
 import io.mandate.cli.connect.EndpointOptions;
 import io.mandate.cli.exit.ExitCode;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 public final class CopyCommand implements Callable<Integer> {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT_MAX = Duration.ofHours(24);
 
     @Spec
     private CommandSpec spec;
@@ -69,6 +71,17 @@ public final class CopyCommand implements Callable<Integer> {
     @Option(names = "--until-level", description = "End when the copy is level for the first time.")
     private boolean untilLevel;
 
+    @Mixin
+    private CopyLogins logins;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            defaultValue = "30s",
+            description = "Timeout of one request (default: ${DEFAULT-VALUE}).")
+    private Duration timeout;
+
     @Override
     public Integer call() throws InterruptedException {
         Keys.WireRange keys = Keys.range(prefix, true);
@@ -99,9 +112,11 @@ public final class CopyCommand implements Callable<Integer> {
         }
     }
 
-    private static StoreClient connect(String option, String address, int group) {
+    private StoreClient connect(String option, String address, int group) {
         Bounds.within(option + "-group", group, 0, EtcdOptions.GROUP_MAX);
-        return new StoreClient(EndpointOptions.parse(option, List.of(address)).withGroup(group), TIMEOUT);
+        Bounds.positive("--timeout", timeout, TIMEOUT_MAX);
+        EtcdOptions store = EndpointOptions.parse(option, List.of(address)).withGroup(group);
+        return new StoreClient(logins.addTo(store, option), timeout, Remedies.ofAddress(option));
     }
 
     private boolean level(long revision, CopyWriter writer) {

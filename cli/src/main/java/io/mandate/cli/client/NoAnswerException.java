@@ -8,9 +8,6 @@ import java.util.stream.Collectors;
 final class NoAnswerException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private static final String UNREACHABLE_REMEDY =
-            "is the store running? 'mandate dev' starts one here, --endpoints names another";
-    private static final String TLS_REMEDY = "check http or https, --cacert and --cert; a node logs why it refuses";
     private static final String UNABLE_REMEDY = "are a majority of its members running, and can they reach each other?";
 
     private final transient List<MemberFailure> failures;
@@ -38,12 +35,12 @@ final class NoAnswerException extends Exception {
         return failures.stream().map(Throwable::getMessage).collect(Collectors.joining(", "));
     }
 
-    StatusRuntimeException asStatus() {
+    StatusRuntimeException asStatus(Remedies remedies) {
         boolean noneReached = failures.stream().noneMatch(MemberFailure::isSent);
         String late = areAllRefused() ? "" : "no answer within --timeout of " + timeoutMillis + " ms: ";
         String unreached = reasons().matches("(?is).*(tls|certif|closed|reset|alert|subject alt).*")
-                ? TLS_REMEDY
-                : UNREACHABLE_REMEDY;
+                ? remedies.tls()
+                : remedies.unreachable();
         return failures.get(failures.size() - 1)
                 .status()
                 .withDescription(late + reasons() + "; " + (noneReached ? unreached : UNABLE_REMEDY))

@@ -76,6 +76,7 @@ public final class StoreClient implements AutoCloseable {
     private final Map<String, ManagedChannel> channels = new LinkedHashMap<>();
     private final List<Member> members = new ArrayList<>();
     private final long timeoutNanos;
+    private final Remedies remedies;
 
     /** The endpoint that answered the last request. */
     private int current;
@@ -92,6 +93,12 @@ public final class StoreClient implements AutoCloseable {
 
     /** Connects to the options' group; 0 is not sent, so that etcd, which has no others, works too. */
     public StoreClient(EtcdOptions options, Duration timeout) {
+        this(options, timeout, Remedies.OF_ENDPOINTS);
+    }
+
+    /** As {@link #StoreClient(EtcdOptions, Duration)}, for a command that names the store by other options. */
+    public StoreClient(EtcdOptions options, Duration timeout, Remedies remedies) {
+        this.remedies = remedies;
         this.timeoutNanos = timeout.toNanos();
         List<Endpoint> endpoints = Endpoint.parseAll(options.endpoints());
         Iterator<ManagedChannelBuilder<?>> builders;
@@ -169,10 +176,10 @@ public final class StoreClient implements AutoCloseable {
                 // The last round can be too short for any answer: then the failures of an earlier round say more.
                 heard = none.areAllSilent() && heard != null ? heard : none;
                 if (none.areAllRefused()) {
-                    throw none.asStatus();
+                    throw none.asStatus(remedies);
                 }
                 if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ROUND_PAUSE_MILLIS) >= endNanos) {
-                    throw heard.asStatus();
+                    throw heard.asStatus(remedies);
                 }
             }
             pause(ROUND_PAUSE_MILLIS);
@@ -199,7 +206,7 @@ public final class StoreClient implements AutoCloseable {
             } catch (NoAnswerException none) {
                 boolean givenUp = none.areAllRefused() || (none.areAllSilent() && System.nanoTime() >= firstEndNanos);
                 if (!patient && givenUp) {
-                    throw none.asStatus();
+                    throw none.asStatus(remedies);
                 }
                 if (rounds == 0) {
                     unable.accept(none.reasons());

@@ -1,6 +1,7 @@
 package io.mandate.cli.node;
 
 import io.mandate.cli.arguments.Bounds;
+import io.mandate.cli.exit.NodeException;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.raft.RaftSettings;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true)
 public final class DevCommand implements Callable<Integer> {
     private static final String NAME = "dev";
+    private static final String TOKEN = "mandate-dev";
 
     /**
      * The node's identity is derived from its peer URL. As no other node connects to it, the URL need not be the
@@ -64,7 +66,20 @@ public final class DevCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         logLevel.apply();
-        return NodeRun.untilStopped(options());
+        try {
+            return NodeRun.untilStopped(options());
+        } catch (NodeException refused) {
+            throw new NodeException(withCommandFor(String.valueOf(refused.getMessage())));
+        }
+    }
+
+    /** A node advises the flags of {@code mandate server}, most of which this command lacks. */
+    String withCommandFor(String advice) {
+        return advice.matches("(?s).*[ (]--(?!data-dir|groups)[a-z].*")
+                ? advice + ". Those are flags of the same node as 'mandate server --name " + NAME + " --data-dir "
+                        + dataDirectory + " --groups " + groups + " --listen-peer-urls " + CLUSTER.get(NAME)
+                        + " --initial-cluster-token " + TOKEN + "'"
+                : advice;
     }
 
     NodeOptions options() {
@@ -74,7 +89,7 @@ public final class DevCommand implements Callable<Integer> {
                     .listenPeerUrl(loopback("--peer-port", peerPort))
                     .initialCluster(CLUSTER)
                     .raft(RaftSettings.ofGroups((int) Bounds.within("--groups", groups, 1, RaftSettings.GROUPS_MAX)))
-                    .clusterToken("mandate-dev")
+                    .clusterToken(TOKEN)
                     .build();
         } catch (IllegalArgumentException wrong) {
             throw new SettingException(String.valueOf(wrong.getMessage()));

@@ -1,5 +1,7 @@
 package io.mandate.cli.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mandate.server.FreePorts;
 import io.mandate.server.Node;
 import java.nio.file.Path;
@@ -14,6 +16,14 @@ import picocli.CommandLine;
 class DevCommandTest {
     @TempDir
     private Path directory;
+
+    @Test
+    void adviceForFlagsThatItLacksNamesTheCommandThatHasThem() {
+        DevCommand dev = CommandLine.populateCommand(new DevCommand(), "--data-dir=d");
+        assertThat(dev.withCommandFor("start it with --force-new-cluster"))
+                .contains("'mandate server --name dev --data-dir d ");
+        assertThat(dev.withCommandFor("name another --data-dir")).isEqualTo("name another --data-dir");
+    }
 
     @Test
     void aDataDirectoryCanBeUsedWithAnotherPeerPort() throws Exception {
