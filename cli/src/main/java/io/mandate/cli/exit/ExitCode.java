@@ -4,7 +4,10 @@ package io.mandate.cli.exit;
 public final class ExitCode {
     public static final int OK = 0;
 
-    /** The store answered no: a comparison did not hold, or a key or lease does not exist. */
+    /**
+     * The store answered no: a comparison did not hold, or a key or lease does not exist. Or a dry run has found a
+     * misfit.
+     */
     public static final int NO = 1;
 
     /** The command line or a setting is wrong. */

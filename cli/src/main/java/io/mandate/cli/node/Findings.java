@@ -39,6 +39,10 @@ final class Findings {
         return faults.size();
     }
 
+    List<String> faults() {
+        return List.copyOf(faults);
+    }
+
     List<Ignored> ignored() {
         return List.copyOf(ignored);
     }

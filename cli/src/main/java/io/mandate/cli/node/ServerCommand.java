@@ -44,6 +44,12 @@ public final class ServerCommand implements Callable<Integer> {
     private NodeFlags flags;
 
     @Mixin
+    private DryRun dryRun;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
     private final LogLevel logLevel = new LogLevel("info");
 
     @Option(names = "--log-format", paramLabel = "console|json", description = "The form of log lines (console).")
@@ -87,14 +93,19 @@ public final class ServerCommand implements Callable<Integer> {
     private boolean isMerged;
 
     @Spec
-    void describe(CommandSpec spec) {
-        ServerHelp.install(spec);
+    void describe(CommandSpec command) {
+        ServerHelp.install(command);
     }
 
     @Override
     public Integer call() {
         ServerCommand merged = new ServerCommand();
-        Configuration configuration = merged.configure(arguments, System.getenv());
+        Reading reading = merged.read(arguments, System.getenv());
+        if (merged.dryRun.isWanted) {
+            return merged.dryRun.run(
+                    merged.flags, reading.sources, spec.commandLine().getOut());
+        }
+        Configuration configuration = reading.requireNoFault();
         merged.logLevel.apply();
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
         for (Findings.Ignored ignored : configuration.ignored) {
@@ -127,6 +138,19 @@ public final class ServerCommand implements Callable<Integer> {
      * @throws SettingException with all faults
      */
     Configuration configure(List<String> words, Map<String, String> environment) {
+        return read(words, environment).requireNoFault();
+    }
+
+    /** @param options null if the findings of the sources have a fault */
+    private record Reading(SettingSources sources, @Nullable NodeOptions options) {
+        Configuration requireNoFault() {
+            sources.findings().requireNoFault(sources::withOrigins);
+            return new Configuration(
+                    Objects.requireNonNull(options), sources.findings().ignored());
+        }
+    }
+
+    private Reading read(List<String> words, Map<String, String> environment) {
         isMerged = true;
         SettingSources sources = SettingSources.into(this, words, environment);
         if (logFormat.equals("json")) {
@@ -135,6 +159,7 @@ public final class ServerCommand implements Callable<Integer> {
         }
         Findings findings = sources.findings();
         sources.judgeUnserved(flags::holds);
+        dryRun.refuseSnapshotAtStart(findings);
         findings.attempt(logLevel::level);
         findings.attempt(() -> NodeFlags.oneOf("--log-format", logFormat, "console", "json"));
         flags.member.isDirectoryOfPackage = sources.isOfPackage("data-dir");
@@ -145,7 +170,6 @@ public final class ServerCommand implements Callable<Integer> {
         if (findings.hasFault()) {
             flags.faultsOfFiles().forEach(findings::fault);
         }
-        findings.requireNoFault(sources::withOrigins);
-        return new Configuration(Objects.requireNonNull(options), findings.ignored());
+        return new Reading(sources, options);
     }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 final class ServerHelp {
     /** A flag belongs to the first subject whose expression it matches. */
     private static final List<Map.Entry<String, String>> SUBJECTS = List.of(
-            Map.entry("This node", "name|data-dir|config-file|listen-.*|advertise-.*"),
+            Map.entry("This node", "name|data-dir|config-file|dry-run|from-snapshot|listen-.*|advertise-.*"),
             Map.entry("Its cluster", "initial-.*|groups|force-new-cluster|heartbeat-.*|election-.*"),
             Map.entry("Data and limits", "quota-.*|max-.*|auto-compaction-.*|snapshot-count|.*watch-.*"),
             Map.entry("TLS between members", "peer-.*"),
