@@ -342,7 +342,8 @@ final class Leader implements Role {
                 progress.nextIndex(),
                 log.lastIndex());
         boolean sent = sendEntries(member, progress);
-        if (!sent && (heartbeat || progress.lacks(rounds.round(), log.committedIndex()))) {
+        boolean allCommitted = log.committedIndex() == log.lastIndex();
+        if (!sent && (heartbeat || progress.lacks(rounds.round(), log.committedIndex(), allCommitted))) {
             send(member, progress, heartbeatPosition(progress), List.of());
         }
         if (member == transferee && !candidacyRequested && hasWholeLog(progress)) {

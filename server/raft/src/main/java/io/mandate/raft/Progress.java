@@ -99,9 +99,12 @@ final class Progress {
         return round;
     }
 
-    /** Whether the member must be told now of a read round, or of committed entries that it waits for. */
-    boolean lacks(long currentRound, long committedIndex) {
-        return sentRound < currentRound || (wantsCommits && toldCommittedIndex < committedIndex);
+    /**
+     * Whether the member must be told now of a read round, or of committed entries. While later entries are under way,
+     * only a member that waits is told: the others learn of all commits together, at the latest with the last one.
+     */
+    boolean lacks(long currentRound, long committedIndex, boolean allCommitted) {
+        return sentRound < currentRound || ((wantsCommits || allCommitted) && toldCommittedIndex < committedIndex);
     }
 
     /** Whether the next entries can be sent, as far as this member is concerned. */

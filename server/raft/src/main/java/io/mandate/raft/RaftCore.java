@@ -233,7 +233,14 @@ public final class RaftCore {
         return reads.request();
     }
 
-    /** Whether this member is told at once what is committed, or with the leader's next message. */
+    /** Another member has applied this entry. If this log has it too, all up to it is committed (§3.5). */
+    public void learnCommitted(Position applied) {
+        if (role instanceof Follower && log.has(applied)) {
+            log.commit(applied.index());
+        }
+    }
+
+    /** Whether this member is told at once what is committed, also while later entries are under way. */
     public void wantCommits(boolean atOnce) {
         wantsCommits = atOnce;
     }

@@ -309,6 +309,34 @@ class RaftCoreTest {
     }
 
     @Test
+    void aMemberThatWaitsForNothingLearnsOfTheLastCommitAtOnce() {
+        RaftCore leader = leader();
+        leader.propose(new Text("a"));
+        leader.propose(new Text("b"));
+        turn(leader);
+        leader.receive(new AppendResponse(3, 1, 3, 1, 2, 0, false));
+        assertThat(sent(leader)).as("while another entry is under way").isEmpty();
+
+        leader.receive(new AppendResponse(3, 1, 3, 2, 3, 0, false));
+        assertThat(sent(leader))
+                .filteredOn(message -> message.to() == 3)
+                .extracting(message -> ((AppendRequest) message).committedIndex())
+                .containsExactly(3L);
+    }
+
+    @Test
+    void aFollowerTakesOnlyAnEntryOfItsOwnLogForCommitted() {
+        RaftCore follower = member(3, 1);
+        follower.receive(new AppendRequest(1, 3, 1, Position.ZERO, List.of(new Entry(1, 1, new Text("a"))), 0, 0));
+        follower.learnCommitted(new Position(1, 2));
+        follower.learnCommitted(new Position(2, 1));
+        assertThat(follower.status().committedIndex()).isZero();
+
+        follower.learnCommitted(new Position(1, 1));
+        assertThat(follower.status().committedIndex()).isEqualTo(1);
+    }
+
+    @Test
     void whatAMemberAcknowledgedBeforeItConnectedAnewCommitsNothing() {
         RaftCore leader = leader();
         leader.propose(new Text("a"));

@@ -18,7 +18,6 @@ import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.TestedServer;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends the same requests to a real etcd and to Mandate, one node each. etcd's answers are the specification. */
+/**
+ * Sends the same requests to a real etcd and to Mandate: to a single node of each, and to a follower among three.
+ * etcd's answers are the specification.
+ */
 @Tag("servers")
 @Tag("reference-etcd")
 class EtcdDifferentialTest {
@@ -37,22 +39,23 @@ class EtcdDifferentialTest {
     @TempDir
     private Path directory;
 
-    @ParameterizedTest
-    @ValueSource(longs = {1})
+    @ParameterizedTest(name = "{0} members")
+    @ValueSource(ints = {1, 3})
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void mandateAnswersAsEtcdDoes(long seed) throws Exception {
-        RunReport report = play(TestedServer.etcd(), seed, 2_000, UnaryOperator.identity());
+    void mandateAnswersAsEtcdDoes(int members) throws Exception {
+        RunReport report = play(TestedServer.etcd(), members, members, 2_000, UnaryOperator.identity());
         assertThat(report.differences()).as("%s", report).isEmpty();
         assertThat(report.passed()).as("%s", report).isTrue();
     }
 
-    @Test
+    @ParameterizedTest(name = "{0} members")
+    @ValueSource(ints = {1, 3})
     @Tag("long")
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void mandateAnswersAsEtcdDoesForLong() throws Exception {
+    void mandateAnswersAsEtcdDoesForLong(int members) throws Exception {
         long seed = Long.getLong("differential.seed", System.nanoTime());
         int requests = Integer.getInteger("differential.requests", 200_000);
-        RunReport report = play(TestedServer.etcd(), seed, requests, UnaryOperator.identity());
+        RunReport report = play(TestedServer.etcd(), members, seed, requests, UnaryOperator.identity());
         System.out.println(report);
         assertThat(report.differences()).as("%s", report).isEmpty();
         assertThat(report.passed()).as("%s", report).isTrue();
@@ -63,19 +66,19 @@ class EtcdDifferentialTest {
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void oneWrongAnswerIsDetected() throws Exception {
         RunReport tampered = play(
-                TestedServer.mandate(), 4, 200, channel -> ClientInterceptors.intercept(channel, new WrongCount()));
+                TestedServer.mandate(), 1, 4, 200, channel -> ClientInterceptors.intercept(channel, new WrongCount()));
         assertThat(tampered.differences()).isNotEmpty().allSatisfy(difference -> {
             assertThat(difference.left()).contains("count: 3");
             assertThat(difference.right()).contains("count: 4");
         });
     }
 
-    private RunReport play(ServerBinary leftBinary, long seed, int requests, UnaryOperator<Channel> right)
+    private RunReport play(ServerBinary leftBinary, int members, long seed, int requests, UnaryOperator<Channel> right)
             throws InterruptedException {
         try (ProcessCluster leftCluster =
-                        ProcessCluster.of(leftBinary, 1, directory).start();
-                ProcessCluster rightCluster =
-                        ProcessCluster.of(TestedServer.mandate(), 1, directory).start()) {
+                        ProcessCluster.of(leftBinary, members, directory).start();
+                ProcessCluster rightCluster = ProcessCluster.of(TestedServer.mandate(), members, directory)
+                        .start()) {
             ManagedChannel leftChannel = channel(leftCluster);
             ManagedChannel rightChannel = channel(rightCluster);
             try {
@@ -91,9 +94,10 @@ class EtcdDifferentialTest {
         }
     }
 
+    /** Connects to the member after the leader. */
     private static ManagedChannel channel(ProcessCluster cluster) {
-        List<String> endpoints = cluster.endpoints();
-        return NettyChannelBuilder.forTarget("dns:///" + endpoints.get(0).replaceFirst("^http://", ""))
+        String endpoint = cluster.endpoints().get((cluster.awaitLeader() + 1) % cluster.size());
+        return NettyChannelBuilder.forTarget("dns:///" + endpoint.replaceFirst("^http://", ""))
                 .usePlaintext()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();

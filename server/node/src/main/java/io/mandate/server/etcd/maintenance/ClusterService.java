@@ -96,7 +96,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> responses) {
         CompletableFuture<MemberRequest> change = asRoot().thenCompose(version -> onlyUrl(request.getPeerURLsList()))
                 .thenApply(url -> MemberRequest.add(url, request.getIsLearner()));
-        UnaryResponses.send(change.thenCompose(members::change), responses, changed -> {
+        UnaryResponses.send(change.thenCompose(this::changeList), responses, changed -> {
             long id = change.join().id();
             List<Member> all = wire(changed);
             return MemberAddResponse.newBuilder()
@@ -124,7 +124,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> responses) {
         CompletableFuture<Members> change = asRoot().thenCompose(version -> onlyUrl(request.getPeerURLsList()))
-                .thenCompose(url -> members.change(MemberRequest.update(request.getID(), url)));
+                .thenCompose(url -> changeList(MemberRequest.update(request.getID(), url)));
         UnaryResponses.send(
                 change,
                 responses,
@@ -143,6 +143,12 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .setHeader(header())
                         .addAllMembers(wire(changed))
                         .build());
+    }
+
+    /** Waits until this node lists the change too. The change is made, so it is reported even if that wait fails. */
+    private CompletableFuture<Members> changeList(MemberRequest request) {
+        return members.change(request)
+                .thenCompose(decided -> groupZero.readBarrier().handle((caughtUp, failure) -> decided));
     }
 
     /** After the answer an operator may stop a node, so every group must count its majority by the new voters. */

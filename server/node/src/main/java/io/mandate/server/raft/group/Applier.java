@@ -53,9 +53,8 @@ final class Applier {
     private final List<Completion> completions = new ArrayList<>();
 
     private volatile Configuration appliedConfiguration = Configuration.EMPTY;
-    private volatile long appliedIndex;
+    private volatile Position applied = Position.ZERO;
     private volatile long committedIndex;
-    private long appliedTerm;
 
     /** Whether the next entry waits for the holder of a pin. */
     private boolean heldUp;
@@ -82,12 +81,13 @@ final class Applier {
         this.pins = new PinRevoker(context.group(), context.loop().nanoTime());
     }
 
-    long appliedIndex() {
-        return appliedIndex;
+    /** The last entry that was applied. */
+    Position applied() {
+        return applied;
     }
 
-    long appliedTerm() {
-        return appliedTerm;
+    long appliedIndex() {
+        return applied.index();
     }
 
     long committedIndex() {
@@ -136,19 +136,19 @@ final class Applier {
     void apply(RaftCore core) {
         long last = Math.min(committedIndex, core.durableIndex());
         heldUp = false;
-        due = appliedIndex < last && !snapshots.isLoading();
+        due = applied.index() < last && !snapshots.isLoading();
         if (!due) {
             return;
         }
         if (!makeRoom()) {
             return;
         }
-        long before = appliedIndex;
+        long before = applied.index();
         int commands = 0;
         long bytes = 0;
         boolean isOver = false;
-        while (appliedIndex < last && !isOver) {
-            for (Entry entry : log.committed(core, appliedIndex + 1)) {
+        while (applied.index() < last && !isOver) {
+            for (Entry entry : log.committed(core, applied.index() + 1)) {
                 Position position = new Position(entry.index(), entry.term());
                 if (entry.content() instanceof RequestBatch batch) {
                     commands += applyRequests(position, batch);
@@ -165,10 +165,10 @@ final class Applier {
         }
         machine.publish();
         complete();
-        if (snapshots.isDueAfter(appliedIndex - before, commands, bytes)) {
+        if (snapshots.isDueAfter(applied.index() - before, commands, bytes)) {
             save(core);
         }
-        due = appliedIndex < last;
+        due = applied.index() < last;
         if (due) {
             context.loop().wake();
         }
@@ -177,19 +177,18 @@ final class Applier {
     /** Saves a snapshot if that heals a file, unless one of the leader is about to replace log and keyspace. */
     void healFiles(RaftCore core) {
         if (snapshots.isHealingDue()
-                && appliedIndex > 0
-                && core.durableIndex() >= appliedIndex
+                && applied.index() > 0
+                && core.durableIndex() >= applied.index()
                 && !snapshots.isLoading()) {
             save(core);
         }
     }
 
     private void save(RaftCore core) {
-        Position applied = new Position(appliedIndex, appliedTerm);
         pins.snapshotBegins();
         snapshots.save(
                 core,
-                new Snapshot(applied, core.configurationAt(appliedIndex)),
+                new Snapshot(applied, core.configurationAt(applied.index())),
                 machine.capture().heldBy(Pin.Holder.SNAPSHOT));
     }
 
@@ -225,7 +224,7 @@ final class Applier {
 
     /** Whether committed entries wait to be applied. */
     boolean isBehind() {
-        return appliedIndex < committedIndex;
+        return applied.index() < committedIndex;
     }
 
     /** Returns the number of the batch's requests. */
@@ -253,8 +252,7 @@ final class Applier {
     }
 
     private void applied(Position position) {
-        appliedTerm = position.term();
-        appliedIndex = position.index();
+        applied = position;
         progress++;
     }
 

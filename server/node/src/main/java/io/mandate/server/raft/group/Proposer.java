@@ -36,6 +36,7 @@ final class Proposer {
     private final LoopTasks loop;
     private final ProposalQueue queue;
     private final KeyspaceMachine machine;
+    private final Applier applier;
     private final KnownLeader leader;
     private final LeaderCalls leaderCalls;
 
@@ -43,6 +44,7 @@ final class Proposer {
             GroupContext context,
             ProposalQueue queue,
             KeyspaceMachine machine,
+            Applier applier,
             KnownLeader leader,
             LeaderCalls leaderCalls) {
         this.versions = context.versions();
@@ -50,6 +52,7 @@ final class Proposer {
         this.loop = context.loop();
         this.queue = queue;
         this.machine = machine;
+        this.applier = applier;
         this.leader = leader;
         this.leaderCalls = leaderCalls;
     }
@@ -91,7 +94,7 @@ final class Proposer {
             String reason = failure == null ? "the leader's response is empty" : String.valueOf(failure.getMessage());
             ProposalQueue.fail(batch, new ReplicationException(Kind.LEADER_CHANGED, "forwarding failed: " + reason));
         } else {
-            OutcomesCodec.read(ByteBuffer.wrap(response, 1, response.length - 1), batch.proposals());
+            queue.answered(OutcomesCodec.read(ByteBuffer.wrap(response, 1, response.length - 1), batch.proposals()));
         }
     }
 
@@ -108,7 +111,8 @@ final class Proposer {
         AtomicInteger open = new AtomicInteger(proposals.size());
         BiConsumer<Outcome, Throwable> completed = (outcome, failure) -> {
             if (open.decrementAndGet() == 0) {
-                response.complete(OutcomesCodec.write(proposals, queue.limits().writeBytesMax(), knowsBounds));
+                response.complete(OutcomesCodec.write(
+                        proposals, applier.applied(), queue.limits().writeBytesMax(), knowsBounds));
             }
         };
         for (Proposal proposal : proposals) {

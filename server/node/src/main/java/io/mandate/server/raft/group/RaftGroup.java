@@ -25,6 +25,7 @@ import io.mandate.server.raft.leader.KnownLeader;
 import io.mandate.server.raft.leader.LeaderCalls;
 import io.mandate.server.raft.leader.NoLeaderWarning;
 import io.mandate.server.raft.loop.LoopTasks;
+import io.mandate.server.raft.proposal.LeaderOutcomes;
 import io.mandate.server.raft.proposal.ProposalQueue;
 import io.mandate.server.raft.proposal.UnreadableBatchException;
 import io.mandate.server.raft.snapshot.GroupSnapshots;
@@ -86,13 +87,13 @@ public final class RaftGroup {
         this.transfer = new LeaderTransfer(context, core, leader);
         this.queue = new ProposalQueue(settings, context.memory(), loop::nanoTime);
         this.leap = new RevisionLeap(Set.of(), InstantSource.system(), queue);
-        this.proposer = new Proposer(context, queue, machine, leader, leaderCalls);
         this.reads = new ReadBarriers(settings.requestTimeoutMillis(), loop::nanoTime);
         this.configurations = new ConfigurationQueue(loop::wake);
         this.snapshots = new GroupSnapshots(
                 number, context.options(), context.network(), loop, context.background(), context.memory());
         this.log = new GroupLog(context, snapshots);
         this.applier = new Applier(context, machine, log, snapshots, queue, announcer);
+        this.proposer = new Proposer(context, queue, machine, applier, leader, leaderCalls);
         this.replica =
                 new RaftReplica(context, machine, leader, leaderCalls, transfer, queue, reads, applier, log, snapshots);
     }
@@ -222,13 +223,17 @@ public final class RaftGroup {
         reads.expire(nowNanos);
         warnIfLeaderless(nowNanos);
         announcer.follow(raft);
+        for (LeaderOutcomes answer : queue.answered()) {
+            raft.learnCommitted(answer.applied());
+        }
         apply(raft); // what did not fit into the last turn, or has waited for a snapshot
         applier.revokePins(nowNanos);
         applier.healFiles(raft);
         leaderCalls.expire(nowNanos);
         raft.wantCommits(machine.isAwaited() || queue.hasAppended());
         reads.begin(raft, leader.isSelf());
-        if (!leader.isSelf() || leap.advance(raft, machine.keyspace(), applier.appliedTerm(), context.network())) {
+        if (!leader.isSelf()
+                || leap.advance(raft, machine.keyspace(), applier.applied().term(), context.network())) {
             proposer.propose(raft);
             configurations.advance(raft, leader.isSelf(), nowNanos);
         }
@@ -280,13 +285,14 @@ public final class RaftGroup {
         ready.snapshotRequests().forEach(request -> snapshots.send(raft, request));
     }
 
-    /** Applies what it can, and serves the reads that have waited for it. */
+    /** Applies what it can, and serves the reads and forwarded writes that have waited for it. */
     private void apply(RaftCore raft) {
         applier.apply(raft);
         boolean loading = snapshots.isLoading();
         core.refrainWhileLoading(loading);
         if (!loading) {
             reads.applied(applier.appliedIndex());
+            queue.completeAnswered(applier.appliedIndex());
         }
     }
 

@@ -4,6 +4,7 @@ import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.codec.OutcomeCodec;
+import io.mandate.raft.Position;
 import io.mandate.server.memory.AnswerLimits;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicationException;
@@ -22,14 +23,18 @@ import org.slf4j.LoggerFactory;
  * The leader's response to forwarded requests: for each, in order, its outcome or the kind of its failure.
  *
  * <pre>
- *   state (1): accepted or not leader | per request: 0 | outcome      or: the kind's code
+ *   state (1): accepted or not leader | per request: 0 | outcome      or: the kind's code | index (8) | term (8)
  * </pre>
+ *
+ * <p>Index and term are those of the last entry that the leader has applied. 771cf597 neither writes nor reads them.
  */
 public final class OutcomesCodec {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomesCodec.class);
 
     static final byte ACCEPTED = 0;
     public static final byte NOT_LEADER = 1;
+
+    private static final int POSITION_BYTES = 2 * Long.BYTES;
 
     private OutcomesCodec() {}
 
@@ -40,13 +45,14 @@ public final class OutcomesCodec {
     /**
      * Encodes the outcomes of {@code proposals}, all of which are complete.
      *
+     * @param applied the last entry that this node has applied
      * @param answerBytesMax the size of their answers together; further ones are reported as lost
      * @param knowsBounds whether the node that asked knows the refusals because of an answer's size
      */
-    public static byte[] write(List<Proposal> proposals, long answerBytesMax, boolean knowsBounds) {
+    public static byte[] write(List<Proposal> proposals, Position applied, long answerBytesMax, boolean knowsBounds) {
         List<@Nullable Outcome> outcomes = new ArrayList<>(proposals.size());
         byte[] states = new byte[proposals.size()];
-        int size = 1 + states.length;
+        int size = 1 + states.length + POSITION_BYTES;
         long leftBytes = answerBytesMax;
         for (int i = 0; i < states.length; i++) {
             Outcome outcome = outcomeOf(proposals.get(i).outcome);
@@ -71,7 +77,7 @@ public final class OutcomesCodec {
                 OutcomeCodec.write(Objects.requireNonNull(outcomes.get(i)), bytes);
             }
         }
-        return bytes.array();
+        return bytes.putLong(applied.index()).putLong(applied.term()).array();
     }
 
     /** The failures that say as much about the request's effect as the refusals that an older release cannot read. */
@@ -85,24 +91,32 @@ public final class OutcomesCodec {
         return 0;
     }
 
-    /** Completes {@code proposals} with the leader's outcomes; the outcome of those that cannot be read is unknown. */
-    public static void read(ByteBuffer bytes, List<Proposal> proposals) {
+    /**
+     * Reads the response to {@code proposals}, after its state. Those that the leader has failed fail at once, as do
+     * those whose outcomes cannot be read.
+     */
+    public static LeaderOutcomes read(ByteBuffer bytes, List<Proposal> proposals) {
+        List<@Nullable Outcome> outcomes = new ArrayList<>(proposals.size());
+        Position applied = Position.ZERO;
         try {
             for (Proposal proposal : proposals) {
                 byte state = bytes.get();
-                if (state == 0) {
-                    proposal.complete(OutcomeCodec.read(bytes));
-                } else {
+                if (state != 0) {
                     proposal.fail(new ReplicationException(
                             ReplicationException.Kind.ofCode(state), "the leader failed the request"));
                 }
+                outcomes.add(state == 0 ? OutcomeCodec.read(bytes) : null);
+            }
+            if (bytes.hasRemaining()) {
+                applied = new Position(bytes.getLong(), bytes.getLong());
             }
         } catch (BufferUnderflowException | IllegalArgumentException | MalformedDataException unreadable) {
             String why = "the leader's response cannot be read: " + unreadable;
             LOG.warn("response-unreadable requests={} cause={}", proposals.size(), Quoted.of(why));
             ReplicationException failure = new ReplicationException(ReplicationException.Kind.LEADER_CHANGED, why);
-            proposals.forEach(proposal -> proposal.fail(failure));
+            proposals.subList(outcomes.size(), proposals.size()).forEach(proposal -> proposal.fail(failure));
         }
+        return new LeaderOutcomes(proposals, outcomes, applied);
     }
 
     private static @Nullable Outcome outcomeOf(CompletableFuture<Outcome> future) {

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #propose} and the counters are thread-safe, everything else runs on the node's loop.
  *
  * <p>A request that this node has appended to its log completes when an entry is applied at its index: with the outcome
- * if it is the same entry, and otherwise it can never be committed, and is proposed again without harm.
+ * if it is the same entry, and otherwise it can never be committed, and is proposed again without harm. A request that
+ * it has forwarded completes when it has applied as much as the leader had when that answered.
  */
 public final class ProposalQueue {
     private record Appended(Position position, RequestBatch batch) {}
@@ -44,6 +45,9 @@ public final class ProposalQueue {
 
     /** In the order of their indexes. */
     private final Deque<Appended> appended = new ArrayDeque<>();
+
+    /** In the order of their arrival. */
+    private final Deque<LeaderOutcomes> answered = new ArrayDeque<>();
 
     /** From 0.1 ms to 13 s. */
     private final Histogram durations = Histogram.exponential(0.0001, 2, 18);
@@ -247,6 +251,23 @@ public final class ProposalQueue {
         return own;
     }
 
+    /** The leader has answered forwarded requests. */
+    public void answered(LeaderOutcomes outcomes) {
+        answered.addLast(outcomes);
+    }
+
+    /** The answers of the leader that wait for this node to apply their entries. */
+    public Iterable<LeaderOutcomes> answered() {
+        return answered;
+    }
+
+    /** Completes the forwarded requests whose entries are applied. */
+    public void completeAnswered(long appliedIndex) {
+        while (!answered.isEmpty() && answered.getFirst().applied().index() <= appliedIndex) {
+            answered.removeFirst().complete();
+        }
+    }
+
     /** A snapshot has replaced the log up to {@code index}: whether it contains the requests is unknown. */
     public void restored(long index) {
         while (!appended.isEmpty() && appended.getFirst().position().index() <= index) {
@@ -266,6 +287,7 @@ public final class ProposalQueue {
         takeAdded();
         expire(urgent, nowNanos);
         expire(ordinary, nowNanos);
+        expireAnswered(nowNanos);
         for (Appended entry : appended) {
             List<Proposal> proposals = entry.batch().proposals();
             // Urgent requests may stand before older ones, and are then up to a request timeout younger.
@@ -277,6 +299,12 @@ public final class ProposalQueue {
                     proposal.fail(new ReplicationException(Kind.TIMED_OUT, "no majority within the request timeout"));
                 }
             }
+        }
+    }
+
+    private void expireAnswered(long nowNanos) {
+        while (!answered.isEmpty() && answered.getFirst().expire(nowNanos)) {
+            answered.removeFirst();
         }
     }
 
@@ -308,6 +336,8 @@ public final class ProposalQueue {
         }
         appended.forEach(batch -> fail(batch.batch(), failure));
         appended.clear();
+        answered.forEach(outcomes -> outcomes.proposals().forEach(proposal -> proposal.fail(failure)));
+        answered.clear();
     }
 
     private void failAdded() {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.keyspace.api.Bytes;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
@@ -61,6 +62,20 @@ class RaftReplicaTest {
             assertThat(logged.all()).singleElement().asString().contains(" connected=1/3 ");
             cluster.start(2, false);
             logged.await("INFO leader-again group=0 leader=", 1);
+        }
+    }
+
+    @Test
+    void aReplicaHasAppliedWhatItAcknowledges() {
+        try (TestCluster cluster = new TestCluster(directory, 3, 1_000_000).startAll()) {
+            for (RaftReplica writer : cluster.all()) {
+                for (int round = 0; round < 20; round++) {
+                    long revision = put(writer, "k", "v").revision();
+                    assertThat(writer.keyspace().revision()).isGreaterThanOrEqualTo(revision);
+                    TestCluster.get(writer.propose(Request.of(new Command.Compact(revision))));
+                    assertThat(writer.keyspace().compactedRevision()).isEqualTo(revision);
+                }
+            }
         }
     }
 

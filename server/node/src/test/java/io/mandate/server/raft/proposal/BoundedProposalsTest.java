@@ -16,6 +16,7 @@ import io.mandate.keyspace.api.Outcome.Refused.Reason;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.codec.RequestCodec;
+import io.mandate.raft.Position;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.raft.RaftSettings;
 import io.mandate.server.raft.ReplicationException;
@@ -108,11 +109,12 @@ class BoundedProposalsTest {
         applied.get(0).complete(large);
         applied.get(1).complete(large);
         applied.get(2).complete(new Outcome.Refused(2, Reason.ANSWER_TOO_LARGE));
-        byte[] response = OutcomesCodec.write(applied, 15_000, knowsBounds);
+        byte[] response = OutcomesCodec.write(applied, Position.ZERO, 15_000, knowsBounds);
 
         List<Proposal> forwarded =
                 Stream.of("a", "b", "c").map(TestBatches::put).toList();
-        OutcomesCodec.read(ByteBuffer.wrap(response, 1, response.length - 1), forwarded);
+        OutcomesCodec.read(ByteBuffer.wrap(response, 1, response.length - 1), forwarded)
+                .complete();
         assertThat(forwarded.get(0).outcome).isCompletedWithValue(large);
         return forwarded;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.keyspace.api.Outcome;
+import io.mandate.raft.Position;
 import io.mandate.server.raft.ReplicationException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,6 +16,9 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever the leader's response is, every forwarded request completes. */
 class OutcomesCodecTest {
+    private static final Position APPLIED = new Position(12, 3);
+    private static final int POSITION_BYTES = 16;
+
     private final List<Proposal> proposals =
             Stream.generate(() -> put("k")).limit(3).toList();
 
@@ -23,7 +27,7 @@ class OutcomesCodecTest {
         done.get(0).complete(new Outcome.Written(7, null));
         done.get(1).fail(new ReplicationException(ReplicationException.Kind.TOO_MANY_REQUESTS, "full"));
         done.get(2).complete(new Outcome.Written(8, null));
-        byte[] response = OutcomesCodec.write(done, 1 << 20, true);
+        byte[] response = OutcomesCodec.write(done, APPLIED, 1 << 20, true);
         return Arrays.copyOfRange(response, 1, response.length); // after the state
     }
 
@@ -40,10 +44,29 @@ class OutcomesCodecTest {
     @Test
     void theOutcomesMissingInATruncatedResponseAreUnknown() {
         byte[] response = response();
-        OutcomesCodec.read(ByteBuffer.wrap(response, 0, response.length - 1), proposals);
+        OutcomesCodec.read(ByteBuffer.wrap(response, 0, response.length - POSITION_BYTES - 1), proposals)
+                .complete();
         assertThat(proposals.get(0).outcome.join()).isEqualTo(new Outcome.Written(7, null));
         assertThat(proposals.get(1).outcome).isCompletedExceptionally();
         assertUnknown(proposals.get(2));
+    }
+
+    @Test
+    void outcomesWaitForTheEntryThatTheLeaderNamesAndFailuresDoNot() {
+        assertThat(OutcomesCodec.read(ByteBuffer.wrap(response()), proposals).applied())
+                .isEqualTo(APPLIED);
+        assertThat(proposals.get(0).outcome).isNotDone();
+        assertThat(proposals.get(1).outcome).isCompletedExceptionally();
+    }
+
+    @Test
+    void theResponseOfAReleasedLeaderNamesNoEntry() {
+        byte[] response = response();
+        LeaderOutcomes read =
+                OutcomesCodec.read(ByteBuffer.wrap(response, 0, response.length - POSITION_BYTES), proposals);
+        assertThat(read.applied()).isEqualTo(Position.ZERO);
+        read.complete();
+        assertThat(proposals.get(2).outcome).isCompletedWithValue(new Outcome.Written(8, null));
     }
 
     @Test

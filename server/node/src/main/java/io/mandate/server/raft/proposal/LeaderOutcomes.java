@@ -1,0 +1,40 @@
+package io.mandate.server.raft.proposal;
+
+import io.mandate.keyspace.api.Outcome;
+import io.mandate.raft.Position;
+import io.mandate.server.raft.ReplicationException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader has answered to requests of this node. Their clients are told when this node has applied them too, so
+ * that the next read or watch on this node sees them.
+ *
+ * @param outcomes those of the first proposals, with null for each that has failed
+ * @param applied an entry at or after that of the requests; the start of the log if the leader has named none
+ */
+public record LeaderOutcomes(List<Proposal> proposals, List<@Nullable Outcome> outcomes, Position applied) {
+    /** Completes the proposals that have not failed meanwhile. */
+    void complete() {
+        for (int i = 0; i < outcomes.size(); i++) {
+            Outcome outcome = outcomes.get(i);
+            if (outcome != null) {
+                proposals.get(i).complete(outcome);
+            }
+        }
+    }
+
+    /** Fails the proposals that are overdue, as etcd does on a member that is behind. Returns whether all are. */
+    boolean expire(long nowNanos) {
+        boolean all = true;
+        for (Proposal proposal : proposals) {
+            if (proposal.isOverdue(nowNanos)) {
+                proposal.fail(new ReplicationException(
+                        ReplicationException.Kind.TIMED_OUT, "this member has not applied the request in time"));
+            } else {
+                all = false;
+            }
+        }
+        return all;
+    }
+}
