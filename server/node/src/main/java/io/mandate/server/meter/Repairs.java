@@ -1,6 +1,7 @@
 package io.mandate.server.meter;
 
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Counts what a node has repaired by itself since its start. Thread-safe, and no method blocks. */
 public final class Repairs {
@@ -20,16 +21,16 @@ public final class Repairs {
         GAVE_WAY
     }
 
-    private final AtomicLongArray counts = new AtomicLongArray(Kind.values().length);
+    private final Map<Kind, Long> counts = new ConcurrentHashMap<>();
     private volatile Runnable listener = () -> {};
 
     public void add(Kind kind) {
-        counts.incrementAndGet(kind.ordinal());
+        counts.merge(kind, 1L, Long::sum);
         listener.run();
     }
 
     public long count(Kind kind) {
-        return counts.get(kind.ordinal());
+        return counts.getOrDefault(kind, 0L);
     }
 
     /** Sets the listener that is told of each further repair. It must not block. */

@@ -117,7 +117,7 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
             if (status.isOk()) {
                 method.succeeded.increment();
             } else {
-                method.failed.incrementAndGet(codeOf(status).ordinal());
+                method.failed.incrementAndGet(codeOf(status).value());
                 refusals.addIfOverLimit(
                         status.getCode() == Status.Code.RESOURCE_EXHAUSTED, status.getDescription(), from);
             }
@@ -169,7 +169,7 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
         private final LongAdder sent;
         private final LongAdder succeeded = new LongAdder();
 
-        /** By the ordinal of the code. */
+        /** By the value of the code. */
         private final AtomicLongArray failed = new AtomicLongArray(CODES.length);
 
         /** Null if calls are not timed. */
@@ -198,7 +198,7 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
             for (Status.Code code : CODES) {
                 series.put(
                         labels(Labels.of("grpc_code", GoNames.of(code.name())), method),
-                        code == Status.Code.OK ? succeeded.sum() : failed.get(code.ordinal()));
+                        code == Status.Code.OK ? succeeded.sum() : failed.get(code.value()));
             }
             return series;
         }
