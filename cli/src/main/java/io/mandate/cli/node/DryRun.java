@@ -4,7 +4,6 @@ import io.mandate.cli.dryrun.Places;
 import io.mandate.cli.dryrun.Report;
 import io.mandate.cli.dryrun.SnapshotFit;
 import io.mandate.server.InitialCluster;
-import io.mandate.server.auth.AuthOptions;
 import io.mandate.server.backup.BackupSchedule;
 import io.mandate.server.memory.DataSize;
 import io.mandate.server.memory.MemoryBudget;
@@ -58,7 +57,7 @@ final class DryRun {
 
         Places places = new Places(report);
         ifRight(() -> flags.auth.toOptions(false, new Findings()))
-                .map(AuthOptions::auditLog)
+                .flatMap(auth -> Optional.ofNullable(auth.auditLog()))
                 .ifPresent(file -> places.file("--audit-log", file));
         Stream.of(flags.listenClientUrls, flags.listenClientHttpUrls, flags.listenMetricsUrls, flags.listenPeerUrls)
                 .flatMap(given -> urls(given).stream())
