@@ -1,10 +1,12 @@
 package io.mandate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.mandate.cli.client.StoreClient;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.etcdapi.CompactionRequest;
 import io.mandate.etcdapi.DeleteRangeRequest;
@@ -16,8 +18,10 @@ import io.mandate.server.FreePorts;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.raft.RaftSettings;
+import io.mandate.store.etcd.EtcdOptions;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -193,6 +197,27 @@ class CopyTest {
         destination.delete("k/new");
         assertThat(copy.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(copy.err()).contains("copied keys were changed at --to");
+    }
+
+    @Test
+    void aPageThatWouldFillTheHeapFailsAsACopyExpectsIt() throws Exception {
+        Store source = start("source", SOURCE, "source");
+        for (int key = 0; key < 33; key++) {
+            source.put("k" + key, "v".repeat(1 << 20));
+        }
+        RangeRequest.Builder page = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setRangeEnd(ByteString.copyFromUtf8("l"));
+
+        try (StoreClient client =
+                new StoreClient(EtcdOptions.ofAddress("127.0.0.1:" + ports.get(SOURCE)), Duration.ofMinutes(1))) {
+            assertThatThrownBy(() -> client.readPage(KVGrpc.getRangeMethod(), page.build()))
+                    .hasMessageStartingWith("RESOURCE_EXHAUSTED");
+            assertThat(client.readPage(
+                                    KVGrpc.getRangeMethod(), page.setLimit(16).build())
+                            .getKvsCount())
+                    .isEqualTo(16);
+        }
     }
 
     @Test

@@ -77,7 +77,7 @@ final class CopiedStore {
     }
 
     RangeResponse range(RangeRequest.Builder request) {
-        RangeResponse response = client.read(KVGrpc.getRangeMethod(), request.build());
+        RangeResponse response = client.readPage(KVGrpc.getRangeMethod(), request.build());
         requireSameStore(response.getHeader());
         return response;
     }
@@ -105,7 +105,7 @@ final class CopiedStore {
         } while (page.getMore());
     }
 
-    /** Pages grow while their values are small, and shrink when the store finds its answer too large. */
+    /** Pages grow while their values are small, and shrink when an answer is too large. */
     private RangeResponse page(RangeRequest.Builder request, int pageKeysMax) {
         int fitting = request.getKeysOnly() ? pageKeysMax : Math.min(pageKeysMax, PAGE_BYTES / largestBytes);
         pageKeys = Math.max(1, Math.min(2 * pageKeys, fitting));

@@ -54,6 +54,8 @@ public final class StoreClient implements AutoCloseable {
     /** No limit on answers: gRPC's default of 4 MiB would refuse large ranges. */
     private static final int RESPONSE_BYTES_MAX = Integer.MAX_VALUE;
 
+    private static final int PAGE_BYTES_MAX = 32 << 20;
+
     /** The pause between two rounds through all endpoints. */
     private static final long ROUND_PAUSE_MILLIS = 50;
 
@@ -88,6 +90,7 @@ public final class StoreClient implements AutoCloseable {
     private enum Kind {
         READ,
         LOCAL_READ,
+        PAGE,
         WRITE
     }
 
@@ -149,6 +152,14 @@ public final class StoreClient implements AutoCloseable {
     /** As {@link #read(MethodDescriptor, Object)}, with metadata. */
     public <Q, A> A read(MethodDescriptor<Q, A> method, Q request, Metadata metadata) {
         return answered(method, request, Kind.READ, metadata);
+    }
+
+    /**
+     * As {@link #read}, for a caller that can ask for less. A store sends whatever is asked for, so an answer above 32
+     * MiB fails here, with RESOURCE_EXHAUSTED, before it fills the heap.
+     */
+    public <Q, A> A readPage(MethodDescriptor<Q, A> method, Q request) {
+        return answered(method, request, Kind.PAGE, new Metadata());
     }
 
     /** As {@link #read}, from a member's local copy, which may lag behind and needs no leader. */
@@ -280,6 +291,7 @@ public final class StoreClient implements AutoCloseable {
                     method,
                     CallOptions.DEFAULT
                             .withStreamTracerFactory(sent)
+                            .withMaxInboundMessageSize(kind == Kind.PAGE ? PAGE_BYTES_MAX : RESPONSE_BYTES_MAX)
                             .withDeadlineAfter(Math.max(1, patienceNanos), TimeUnit.NANOSECONDS),
                     request);
         } catch (StatusRuntimeException failed) {
