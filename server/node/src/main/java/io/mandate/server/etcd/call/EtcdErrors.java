@@ -63,6 +63,11 @@ public final class EtcdErrors {
 
     private static final String OR_MORE_HEAP = ", or give the nodes a larger heap (-Xmx in MANDATE_JAVA_OPTS)";
 
+    private static final String LARGER_THAN = "mandate: the answer would be larger than ";
+
+    static final Status MESSAGE_TOO_LARGE = Status.RESOURCE_EXHAUSTED.withDescription(
+            LARGER_THAN + Integer.MAX_VALUE + " bytes, the most that a gRPC message has: read in pages (limit)");
+
     private EtcdErrors() {}
 
     /** Not "no leader", at which etcd's client ends its watches instead of resuming them on another member. */
@@ -137,9 +142,8 @@ public final class EtcdErrors {
     }
 
     private static Status tooLarge(long bytesMax, String remedy) {
-        return Status.RESOURCE_EXHAUSTED.withDescription(
-                "mandate: the answer would be larger than " + bytesMax + " bytes (keys, values, and "
-                        + AnswerSize.KEY_VALUE_BYTES + " bytes for each)" + remedy + OR_MORE_HEAP);
+        return Status.RESOURCE_EXHAUSTED.withDescription(LARGER_THAN + bytesMax + " bytes (keys, values, and "
+                + AnswerSize.KEY_VALUE_BYTES + " bytes for each)" + remedy + OR_MORE_HEAP);
     }
 
     public static Status of(ReplicationException.Kind kind) {

@@ -1,6 +1,5 @@
 package io.mandate.server.etcd.call;
 
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceReleasedException;
@@ -99,10 +98,7 @@ public record LongAnswers(Replica replica, AnswerRoom room, Executor largeReads)
 
     private static void requireSendable(LongMessage message) {
         if (message.bytes() > Integer.MAX_VALUE) {
-            throw Status.RESOURCE_EXHAUSTED
-                    .withDescription("mandate: the answer would be larger than " + Integer.MAX_VALUE
-                            + " bytes, the most that a gRPC message has: read in pages (limit)")
-                    .asRuntimeException();
+            throw EtcdErrors.MESSAGE_TOO_LARGE.asRuntimeException();
         }
     }
 

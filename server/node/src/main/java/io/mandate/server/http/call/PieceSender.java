@@ -92,7 +92,8 @@ public final class PieceSender {
             }
         } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError failed) {
             LOG.error("request-failed cause={}", Quoted.of(failed), failed);
-            fail(Status.INTERNAL.withDescription("mandate: the request has failed; the log of the node says why"));
+            fail(Status.INTERNAL.withDescription(
+                    "mandate: the answer could not be sent; the log of the node says why"));
         }
         scheduled.set(false);
         resume();
