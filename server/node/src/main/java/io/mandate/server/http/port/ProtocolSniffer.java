@@ -168,6 +168,8 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
             received = Unpooled.EMPTY_BUFFER;
             ChannelPipeline pipeline = context.pipeline();
             if (prefaceSoFar) {
+                context.channel().config().setAllocator(new HeaderBuffers(context.alloc()));
+                pipeline.addBefore(context.name(), null, new SmallWrites());
                 // Not replaced: the deadline must close the connection below gRPC, which would wait for an answer.
                 pipeline.addAfter(context.name(), null, grpcNegotiation).remove(this);
                 negotiationEvents.forEach(

@@ -24,6 +24,8 @@ public final class RelievedEventLoop extends SingleThreadIoEventLoop implements 
     /** Netty's default for the tasks of one round. */
     private static final long TASKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long TASKS_BEFORE_CALL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
+
     private static final ThreadFactory STAND_INS = new DefaultThreadFactory("node-loop-stand-in", true);
 
     /** The thread that has the loop; none during a call that nobody stands in for. */
@@ -82,6 +84,8 @@ public final class RelievedEventLoop extends SingleThreadIoEventLoop implements 
         while (call != null && afterCall != null) {
             Runnable blocking = call;
             Runnable then = afterCall;
+            // Answers are sent by tasks, and those of the last turn would wait for the call.
+            runAllTasks(TASKS_BEFORE_CALL_NANOS_MAX);
             call = null;
             afterCall = null;
             calledNanos = System.nanoTime();
