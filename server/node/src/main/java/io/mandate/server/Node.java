@@ -17,6 +17,7 @@ import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.memory.Allowance;
 import io.mandate.server.memory.AnswerLimits;
+import io.mandate.server.memory.HeapReturn;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.memory.Share;
 import io.mandate.server.meter.Quoted;
@@ -106,6 +107,7 @@ public final class Node implements AutoCloseable {
                 InstantSource.system(),
                 millis -> task -> scheduler.schedule(task, millis, TimeUnit.MILLISECONDS));
         RevisionWatch.start(host.replicas(), scheduler, metrics);
+        HeapReturn.start(() -> dataBytes(host.replicas()), scheduler);
         EtcdApi api = parts.add(new EtcdApi(
                 groups,
                 host.members(),
@@ -270,6 +272,12 @@ public final class Node implements AutoCloseable {
             parts.add(group.hub()).start(watchLoop);
             parts.add(group.keeper()).start(leaseLoop);
         }
+    }
+
+    private static long dataBytes(List<RaftReplica> replicas) {
+        return replicas.stream()
+                .mapToLong(replica -> replica.keyspace().sizeBytes())
+                .sum();
     }
 
     private static String version() {

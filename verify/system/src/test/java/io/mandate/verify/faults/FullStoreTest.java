@@ -89,7 +89,7 @@ class FullStoreTest {
     @ParameterizedTest
     @EnumSource
     void withAHeapOfOneGigabyte(Values values) throws Exception {
-        run(values, 1_024, 16, "-XX:+UseG1GC", "-XX:G1HeapRegionSize=8m");
+        run(values, 1_024, 16, "-XX:+UseG1GC", "-XX:G1HeapRegionSize=4m");
     }
 
     /** As a node that is embedded: the regions have the JVM's default size, and the largest value takes two. */
