@@ -2,7 +2,6 @@ package io.mandate.cli.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -14,8 +13,9 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import com.google.gson.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +72,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
         }
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(logging);
-        encoder.setLayout(new LateLayout(logging));
+        encoder.setLayout(new Lines());
         encoder.setCharset(StandardCharsets.UTF_8);
         encoder.start();
         // Standard output belongs to commands; nodes log to standard error.
@@ -90,28 +90,31 @@ public final class Logging extends ContextAwareBase implements Configurator {
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Compiles its pattern for the first line: most commands log none. Thread-safe. */
-    private static final class LateLayout extends LayoutBase<ILoggingEvent> {
-        private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n";
+    /** Logback's PatternLayout would load 150 classes for this one form. Thread-safe. */
+    static final class Lines extends LayoutBase<ILoggingEvent> {
+        private static final int LEVEL_WIDTH = 5;
 
-        private @Nullable PatternLayout compiled;
+        /** Is initialized for the first line: most commands log none. */
+        private static final class Time {
+            static final DateTimeFormatter FORMAT =
+                    DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
 
-        LateLayout(LoggerContext logging) {
-            setContext(logging);
+            private Time() {}
         }
 
         @Override
-        public synchronized String doLayout(ILoggingEvent event) {
+        public String doLayout(ILoggingEvent event) {
             if (json) {
                 return jsonOf(event);
             }
-            if (compiled == null) {
-                compiled = new PatternLayout();
-                compiled.setContext(getContext());
-                compiled.setPattern(PATTERN);
-                compiled.start();
-            }
-            return compiled.doLayout(event);
+            String level = event.getLevel().toString();
+            String logger = event.getLoggerName();
+            String line = Time.FORMAT.format(event.getInstant().atZone(ZoneId.systemDefault())) + " " + level
+                    + " ".repeat(1 + LEVEL_WIDTH - level.length()) + logger.substring(logger.lastIndexOf('.') + 1)
+                    + " " + event.getFormattedMessage() + System.lineSeparator();
+            return event.getThrowableProxy() == null
+                    ? line
+                    : line + ThrowableProxyUtil.asString(event.getThrowableProxy());
         }
     }
 }

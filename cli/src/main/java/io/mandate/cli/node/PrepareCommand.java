@@ -25,18 +25,18 @@ import io.mandate.server.FreePorts;
 import io.mandate.server.Node;
 import io.mandate.server.NodeOptions;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -101,16 +101,24 @@ public final class PrepareCommand implements Callable<Integer> {
         }
     }
 
+    /** Reads flags as {@code mandate server} does, so that those classes are archived too. */
     private static NodeOptions options(Path directory, List<Integer> ports, int node) {
-        Map<String, URI> cluster = new HashMap<>();
-        for (int i = 0; i < NODES; i++) {
-            cluster.put("n" + i, URI.create("http://127.0.0.1:" + ports.get(NODES + i)));
-        }
-        return NodeOptions.builder("n" + node, directory.resolve("n" + node))
-                .listenClientUrls(List.of(URI.create("http://127.0.0.1:" + ports.get(node))))
-                .listenPeerUrl(URI.create("http://127.0.0.1:" + ports.get(NODES + node)))
-                .initialCluster(cluster)
-                .build();
+        String cluster = IntStream.range(0, NODES)
+                .mapToObj(member -> "n" + member + "=" + url(ports.get(NODES + member)))
+                .collect(Collectors.joining(","));
+        List<String> flags = List.of(
+                "--name=n" + node,
+                "--data-dir=" + directory.resolve("n" + node),
+                "--listen-client-urls=" + url(ports.get(node)),
+                "--advertise-client-urls=" + url(ports.get(node)),
+                "--listen-peer-urls=" + url(ports.get(NODES + node)),
+                "--initial-advertise-peer-urls=" + url(ports.get(NODES + node)),
+                "--initial-cluster=" + cluster);
+        return new ServerCommand().configure(flags, Map.of()).options();
+    }
+
+    private static String url(int port) {
+        return "http://127.0.0.1:" + port;
     }
 
     private static void use(int port) throws Exception {
