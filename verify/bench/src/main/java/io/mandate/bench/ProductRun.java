@@ -79,7 +79,7 @@ final class ProductRun {
 
     void run() throws InterruptedException {
         List<Measurement> mild = mildMeasurements();
-        List<Measurement> cold = settings.wants(Row.COLD) ? List.of(new ColdMeasurement()) : List.of();
+        List<Measurement> cold = coldMeasurements();
         if (!mild.isEmpty() || !cold.isEmpty() || settings.wants(Row.START)) {
             onFreshCluster(cold, mild, List.of());
         }
@@ -190,6 +190,18 @@ final class ProductRun {
         measurement.metrics().forEach(metric -> results.addVoid(product, metric, reason));
     }
 
+    private List<Measurement> coldMeasurements() {
+        List<Measurement> measurements = new ArrayList<>();
+        if (settings.wants(Row.COLD)) {
+            measurements.add(new ColdMeasurement());
+        }
+        if (settings.wants(Row.RSS)) {
+            measurements.add(0, ResidentMeasurement.OF_NEW_NODES);
+            measurements.add(ResidentMeasurement.AFTER_EQUAL_WORK);
+        }
+        return measurements;
+    }
+
     private List<Measurement> mildMeasurements() {
         List<Measurement> measurements = new ArrayList<>();
         for (Row row : Row.values()) {
@@ -202,14 +214,13 @@ final class ProductRun {
 
     private static List<Measurement> measurementsOf(Row row) {
         return switch (row) {
-            case START, COLD, LEASES, FAILOVER, GROUPS -> List.of();
+            case START, COLD, RSS, LEASES, FAILOVER, GROUPS -> List.of();
             case CAS ->
                 List.of(
                         LoopMeasurement.compareAndSwap(Metrics.CAS_1, 1),
                         LoopMeasurement.compareAndSwap(Metrics.CAS_64, 64),
                         LoopMeasurement.compareAndSwap(Metrics.CAS_256, 256));
             case READS -> List.of(LoopMeasurement.reads(Metrics.READ_64, 64));
-            case RSS -> List.of(new ResidentMeasurement());
             case WATCH ->
                 List.of(
                         new DelayMeasurement(Metrics.DELAY_IDLE, false),

@@ -9,6 +9,7 @@ import io.mandate.bench.report.JsonReport;
 import io.mandate.bench.report.TextReport;
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.verify.process.ServerBinary;
+import io.mandate.verify.process.ServerKind;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ public final class SideBySide implements Callable<Integer> {
     private static final String RECORDING = "-XX:StartFlightRecording=settings=profile,filename=";
     private static final int EXIT_VOID = 3;
     private static final long COLD_MILLIS = 10_000;
+    private static final int RESIDENT_WRITES = 300_000;
     private static final int PARTITION_MEMBERS = 10;
 
     @Option(
@@ -53,6 +55,13 @@ public final class SideBySide implements Callable<Integer> {
 
     @Option(names = "--only", description = "etcd or mandate: measure one product, without ratios.")
     private @Nullable String only;
+
+    @Option(
+            names = "--earlier",
+            paramLabel = "LAUNCHER",
+            defaultValue = "${env:EARLIER_LAUNCHER}",
+            description = "Also measure this build of Mandate in each round ($$EARLIER_LAUNCHER).")
+    private @Nullable Path earlier;
 
     @Option(
             names = "--rounds",
@@ -208,6 +217,7 @@ public final class SideBySide implements Callable<Integer> {
                 watchers,
                 kills,
                 leases,
+                RESIDENT_WRITES,
                 PARTITION_MEMBERS,
                 leaderOnly,
                 clientThreads,
@@ -217,7 +227,22 @@ public final class SideBySide implements Callable<Integer> {
 
     private Settings smokeSettings() {
         return new Settings(
-                wanted(), 1, 300, 0, 100, 300, 300, 50, 1, 1_000, 2, leaderOnly, clientThreads, List.of(4), profile);
+                wanted(),
+                1,
+                300,
+                0,
+                100,
+                300,
+                300,
+                50,
+                1,
+                1_000,
+                10_000,
+                2,
+                leaderOnly,
+                clientThreads,
+                List.of(4),
+                profile);
     }
 
     private static long millis(double seconds) {
@@ -243,6 +268,9 @@ public final class SideBySide implements Callable<Integer> {
         }
         if (wants(Product.MANDATE)) {
             binaries.put(Product.MANDATE, ServerBinary.mandate(jvmOptions(recorded)));
+        }
+        if (earlier != null) {
+            binaries.put(Product.EARLIER, new ServerBinary(ServerKind.MANDATE, List.of(earlier.toString(), "server")));
         }
         binaries.replaceAll((product, binary) -> tls ? binary.withMutualTls() : binary);
         return binaries;

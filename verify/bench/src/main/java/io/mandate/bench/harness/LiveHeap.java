@@ -32,7 +32,8 @@ public final class LiveHeap {
                 get(node.clientUrl() + "/debug/pprof/heap?gc=1");
                 yield parseGoMetrics(get(node.clientUrl() + "/metrics"));
             }
-            case MANDATE -> parseHistogram(classHistogram(node.process().pid()));
+            case EARLIER, MANDATE ->
+                parseHistogram(classHistogram(node.process().pid()));
         };
     }
 

@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * @param fanoutWatchers watchers of one key
  * @param kills leaders killed in each round
  * @param leases leases whose memory is measured; the result is scaled to 100,000
+ * @param residentWrites the writes after which resident memory is measured
  * @param partitionMembers processes that share partitions, 200 each
  * @param leaderOnly whether all connections of the loops lead to the leader, instead of one to each node
  * @param clientThreads event loops of the client; on a small machine, a second one takes more from the servers than it
@@ -39,6 +40,7 @@ public record Settings(
         int fanoutWatchers,
         int kills,
         int leases,
+        int residentWrites,
         int partitionMembers,
         boolean leaderOnly,
         int clientThreads,
@@ -79,6 +81,7 @@ public record Settings(
                 fanoutWatchers,
                 kills,
                 leases,
+                residentWrites,
                 partitionMembers,
                 leaderOnly,
                 clientThreads,
@@ -102,6 +105,7 @@ public record Settings(
         facts.put("fanoutWatchers", Integer.toString(fanoutWatchers));
         facts.put("killsPerRound", Integer.toString(kills));
         facts.put("leases", Integer.toString(leases));
+        facts.put("residentWrites", Integer.toString(residentWrites));
         facts.put("partitionMembers", Integer.toString(partitionMembers));
         facts.put("connections", leaderOnly ? "3 to the leader" : "1 to each node");
         facts.put("clientThreads", Integer.toString(clientThreads));

@@ -31,8 +31,9 @@ public final class Metrics {
     public static final Metric FAILOVER = metric(Row.FAILOVER, "leader killed", "until a write succeeds", "ms");
     public static final Metric FAILOVER_WORST = metric(Row.FAILOVER, "leader killed", "worst of a round", "ms");
     public static final Metric IDLE_CPU = metric(Row.IDLE, "idle", "CPU per node, of one core", "%");
-    public static final Metric RSS_LEADER = metric(Row.RSS, "after load", "resident, leader", "MB");
-    public static final Metric RSS_FOLLOWER = metric(Row.RSS, "after load", "resident, mean follower", "MB");
+    public static final Metric RSS_STARTED = metric(Row.RSS, "just started", "resident, mean node", "MB");
+    public static final Metric RSS_WRITTEN = metric(Row.RSS, "after equal writes", "resident, mean node", "MB");
+    public static final Metric RSS_COMPACTED = metric(Row.RSS, "after their compaction", "resident, mean node", "MB");
     public static final Metric LEASE_HEAP = metric(Row.LEASES, "100,000 leases", "live heap, leader", "MB");
     public static final Metric LEASE_RSS = metric(Row.LEASES, "100,000 leases", "resident growth, leader", "MB");
 

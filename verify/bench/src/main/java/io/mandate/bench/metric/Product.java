@@ -1,8 +1,10 @@
 package io.mandate.bench.metric;
 
-/** The two products, in the order in which they are measured. */
+/** The products, in the order in which they are measured. */
 public enum Product {
     ETCD("etcd"),
+    /** Another build of Mandate, to compare this one with. */
+    EARLIER("earlier"),
     MANDATE("Mandate");
 
     private final String title;

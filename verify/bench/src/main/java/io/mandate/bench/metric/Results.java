@@ -64,6 +64,14 @@ public final class Results {
         return false;
     }
 
+    /** The products that the reports show: an earlier build only if it was measured. */
+    public List<Product> products() {
+        boolean earlier = Metrics.ALL.stream()
+                .anyMatch(metric -> !values(Product.EARLIER, metric).isEmpty()
+                        || !voids(Product.EARLIER, metric).isEmpty());
+        return earlier ? List.of(Product.values()) : List.of(Product.ETCD, Product.MANDATE);
+    }
+
     public int voidCount() {
         return voids.values().stream()
                 .flatMap(series -> series.values().stream())

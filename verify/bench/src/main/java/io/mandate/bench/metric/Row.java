@@ -16,12 +16,12 @@ public enum Row {
     START,
     /** Compare-and-swap in the first seconds of new nodes. */
     COLD,
+    /** Resident memory of new nodes, after a fixed number of writes, and after their compaction. */
+    RSS,
     /** Compare-and-swap at 1, 64 and 256 outstanding. */
     CAS,
     /** Linearizable reads. */
     READS,
-    /** Resident memory after the load of the earlier rows. */
-    RSS,
     /** Delay of an event on the leader and on a follower. */
     WATCH,
     /** One key, many watchers. */

@@ -72,12 +72,15 @@ final class Page {
             new Line("CAS, 256 outstanding: CPU time per 1,000", Metrics.CAS_256.serverCpu()));
     private static final List<Line> OTHERS = List.of(
             new Line("CAS, 64 outstanding, in the first 10 s", Metrics.COLD.throughput()),
+            new Line("CAS, 64 outstanding, in the first 10 s: p99", Metrics.COLD.p99()),
+            new Line("linearizable reads, 64 outstanding", Metrics.READ_64.throughput()),
             new Line("hand-over with 128 candidates: p50", Metrics.HANDOVER_MEDIAN),
             new Line("hand-over with 128 candidates: p99", Metrics.HANDOVER_HIGH),
             new Line("Raft leader killed, until a write succeeds", Metrics.FAILOVER),
             new Line("start of three nodes, until the first write", Metrics.START),
-            new Line("resident memory after load: leader", Metrics.RSS_LEADER),
-            new Line("resident memory after load: follower", Metrics.RSS_FOLLOWER));
+            new Line("resident memory of a new node", Metrics.RSS_STARTED),
+            new Line("resident memory after 300,000 writes", Metrics.RSS_WRITTEN),
+            new Line("resident memory after their compaction", Metrics.RSS_COMPACTED));
 
     private final Map<String, Findings> parts = new LinkedHashMap<>();
     private final Path docs;

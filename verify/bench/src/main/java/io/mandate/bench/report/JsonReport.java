@@ -48,7 +48,7 @@ public final class JsonReport {
         fields.put("unit", metric.unit());
         Summary.ratio(results.summary(Product.MANDATE, metric), results.summary(Product.ETCD, metric))
                 .ifPresent(ratio -> fields.put("ratio", ratio));
-        for (Product product : Product.values()) {
+        for (Product product : results.products()) {
             Map<String, Object> side = new LinkedHashMap<>();
             results.summary(product, metric).ifPresent(summary -> {
                 side.put("median", summary.median());

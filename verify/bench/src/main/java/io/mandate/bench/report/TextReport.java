@@ -6,6 +6,7 @@ import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
 import io.mandate.bench.metric.Summary;
 import io.mandate.verify.report.Table;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -19,7 +20,14 @@ public final class TextReport {
     private TextReport() {}
 
     public static String render(Results results) {
-        Table table = new Table("work", "quantity", "unit", "etcd (min-max)", "Mandate (min-max)", "ratio");
+        List<String> titles = new ArrayList<>(List.of("work", "quantity", "unit"));
+        for (Product product : results.products()) {
+            titles.add(product.title() + " (min-max)");
+            if (product != Product.ETCD) {
+                titles.add("ratio");
+            }
+        }
+        Table table = new Table(titles.toArray());
         Set<String> reasons = new TreeSet<>();
         for (Metric metric : Metrics.ALL) {
             if (results.hasAny(metric)) {
@@ -48,14 +56,16 @@ public final class TextReport {
 
     private static List<String> line(Results results, Metric metric) {
         Optional<Summary> etcd = results.summary(Product.ETCD, metric);
-        Optional<Summary> mandate = results.summary(Product.MANDATE, metric);
-        return List.of(
-                metric.work(),
-                metric.quantity(),
-                metric.unit(),
-                cell(results, Product.ETCD, metric),
-                cell(results, Product.MANDATE, metric),
-                Summary.ratio(mandate, etcd).map(TextReport::number).orElse(""));
+        List<String> cells = new ArrayList<>(List.of(metric.work(), metric.quantity(), metric.unit()));
+        for (Product product : results.products()) {
+            cells.add(cell(results, product, metric));
+            if (product != Product.ETCD) {
+                cells.add(Summary.ratio(results.summary(product, metric), etcd)
+                        .map(TextReport::number)
+                        .orElse(""));
+            }
+        }
+        return cells;
     }
 
     private static String cell(Results results, Product product, Metric metric) {
