@@ -104,11 +104,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private StatusResponse status() {
         ReplicaStatus status = replica.status();
         Keyspace keyspace = replica.keyspace();
+        long sizeBytes = EMPTY_STORE_BYTES + keyspace.sizeBytes();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(headers.now())
                 .setVersion(EtcdApiOptions.REPORTED_VERSION)
-                .setDbSize(EMPTY_STORE_BYTES + keyspace.sizeBytes())
-                .setDbSizeInUse(EMPTY_STORE_BYTES + keyspace.sizeInUseBytes())
+                .setDbSize(sizeBytes)
+                // In etcd the rest is what a defragmentation frees, and here that is nothing.
+                .setDbSizeInUse(sizeBytes)
                 .setDbSizeQuota(quotaBytes)
                 .setStorageVersion(STORAGE_VERSION)
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
