@@ -64,7 +64,7 @@ class DryRunTest {
         Files.createFile(
                 Files.createDirectories(directory.resolve("data/member/snap")).resolve("db"));
         List<Path> before = files();
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(misfits("--listen-client-urls https://127.0.0.1:" + taken.getLocalPort() + " --auto-tls"
                             + " --audit-log DIR/audit --snapshot-schedule 1h --snapshot-dir DIR/backups"))
                     .isEmpty();

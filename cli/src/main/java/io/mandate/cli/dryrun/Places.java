@@ -36,7 +36,7 @@ public final class Places {
             // A node writes its next snapshot before it deletes the last one.
             if (freeBytes < 2 * restoredBytes) {
                 report.misfit("--data-dir " + directory + " has " + (freeBytes >> 20) + " MB free, and needs "
-                        + ((2 * restoredBytes >> 20) + 1) + " MB for two snapshots of the data: make room");
+                        + (((2 * restoredBytes) >> 20) + 1) + " MB for two snapshots of the data: make room");
             }
             if (Files.isDirectory(directory)) {
                 existingData(directory.toRealPath());

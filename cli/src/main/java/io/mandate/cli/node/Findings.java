@@ -59,7 +59,7 @@ final class Findings {
 
     /** As {@link #attempt}, with a result by which the next steps can go on after a fault. */
     <T> T attemptOr(T substitute, Supplier<T> step) {
-        return Objects.requireNonNullElse(attempt(step::get), substitute);
+        return Objects.requireNonNullElse(attempt(step), substitute);
     }
 
     /** Throws one exception with all faults, if there are any. */

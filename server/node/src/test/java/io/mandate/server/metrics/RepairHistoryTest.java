@@ -9,29 +9,27 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class RepairHistoryTest {
-    private final AtomicReference<Map<String, String>> file = new AtomicReference<>(Map.of());
+    private volatile Map<String, String> file = Map.of();
 
     private RepairHistory start(
             Repairs repairs, long seconds, Consumer<Map<String, String>> disk, TextMetrics metrics) {
-        return new RepairHistory(
-                file.get(), disk, repairs, InstantSource.fixed(Instant.ofEpochSecond(seconds)), metrics);
+        return new RepairHistory(file, disk, repairs, InstantSource.fixed(Instant.ofEpochSecond(seconds)), metrics);
     }
 
     @Test
     void aRepairAtTheStartIsSavedAtOnceAndKeepsItsTimeOverARestart() {
         Repairs repairs = new Repairs();
         repairs.add(Repairs.Kind.DAMAGED_DISK);
-        start(repairs, 100, file::set, new TextMetrics()).close();
+        start(repairs, 100, saved -> file = saved, new TextMetrics()).close();
 
         TextMetrics metrics = new TextMetrics();
-        start(new Repairs(), 200, file::set, metrics).close();
+        start(new Repairs(), 200, saved -> file = saved, metrics).close();
         assertThat(metrics.text().lines())
                 .contains(
                         "mandate_repairs_total{kind=\"damaged_disk\"} 1",
@@ -41,11 +39,11 @@ class RepairHistoryTest {
 
     @Test
     void repairsShowWhileTheDiskHangsAndAreSavedWhenItReturns() {
-        file.set(Map.of("gave_way.count", "10"));
+        file = Map.of("gave_way.count", "10");
         CompletableFuture<Void> returned = new CompletableFuture<>();
         Consumer<Map<String, String>> hanging = history -> {
             returned.join();
-            file.set(history);
+            file = history;
         };
         Repairs repairs = new Repairs();
         TextMetrics metrics = new TextMetrics();
@@ -59,6 +57,6 @@ class RepairHistoryTest {
             returned.complete(null);
             history.close();
         }
-        eventually("the write", () -> "15".equals(file.get().get("gave_way.count")));
+        eventually("the write", () -> "15".equals(file.get("gave_way.count")));
     }
 }

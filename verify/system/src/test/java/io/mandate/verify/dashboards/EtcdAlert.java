@@ -1,7 +1,5 @@
 package io.mandate.verify.dashboards;
 
-import static io.mandate.verify.dashboards.Scrape.INSTANCE;
-
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoublePredicate;
@@ -28,32 +26,33 @@ enum EtcdAlert {
     boolean fires(Scrape now, Scrape grown) {
         return switch (this) {
             case MEMBER_DOWN -> grown.sum("etcd_network_peer_sent_failures_total") > 0;
-            case NO_LEADER -> now.sumBy("etcd_server_has_leader", INSTANCE).containsValue(0.0);
+            case NO_LEADER ->
+                now.sumBy("etcd_server_has_leader", Scrape.INSTANCE).containsValue(0.0);
             case FAILED_CALLS ->
                 anyRatio(
                         grown.where(series -> series.label("grpc_code").matches(FAILURES))
-                                .sumBy(HANDLED, INSTANCE, "grpc_method"),
-                        grown.sumBy(HANDLED, INSTANCE, "grpc_method"),
+                                .sumBy(HANDLED, Scrape.INSTANCE, "grpc_method"),
+                        grown.sumBy(HANDLED, Scrape.INSTANCE, "grpc_method"),
                         ratio -> ratio > 0.05);
             case FAILED_PROPOSALS -> grown.sum("etcd_server_proposals_failed_total") > 0;
             case LOW_SPACE ->
                 anyRatio(
-                        now.sumBy(SIZE, INSTANCE),
-                        now.sumBy("etcd_server_quota_backend_bytes", INSTANCE),
+                        now.sumBy(SIZE, Scrape.INSTANCE),
+                        now.sumBy("etcd_server_quota_backend_bytes", Scrape.INSTANCE),
                         ratio -> ratio > 0.95);
             case FRAGMENTED ->
                 now.sum(SIZE) > 1 << 20
                         && anyRatio(
-                                now.sumBy("etcd_mvcc_db_total_size_in_use_in_bytes", INSTANCE),
-                                now.sumBy(SIZE, INSTANCE),
+                                now.sumBy("etcd_mvcc_db_total_size_in_use_in_bytes", Scrape.INSTANCE),
+                                now.sumBy(SIZE, Scrape.INSTANCE),
                                 ratio -> ratio < 0.5);
             case LEADER_CHANGES -> grown.sum("etcd_server_leader_changes_seen_total") > 0;
             case SLOW_CALLS -> {
                 Scrape unary = grown.where(series -> series.label("grpc_type").equals("unary"));
                 yield anyRatio(
                         unary.where(series -> series.label("le").equals("0.25"))
-                                .sumBy("grpc_server_handling_seconds_bucket", INSTANCE, "grpc_method"),
-                        unary.sumBy("grpc_server_handling_seconds_count", INSTANCE, "grpc_method"),
+                                .sumBy("grpc_server_handling_seconds_bucket", Scrape.INSTANCE, "grpc_method"),
+                        unary.sumBy("grpc_server_handling_seconds_count", Scrape.INSTANCE, "grpc_method"),
                         ratio -> ratio < 0.99);
             }
         };
