@@ -208,6 +208,9 @@ final class HistoryClients {
         return at.replica().propose(Request.of(command)).whenComplete((answer, failure) -> {
             unanswered.remove(write);
             write.ended(answer, failure);
+            if (answer != null && at.replica().keyspace().revision() < answer.revision()) {
+                environment.timeline.violated("Own Write", write + " was acknowledged by a member that lacks it");
+            }
         });
     }
 

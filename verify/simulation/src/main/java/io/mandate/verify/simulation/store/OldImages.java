@@ -157,7 +157,8 @@ final class OldImages {
                 .filter(machine -> switch (invariant) {
                     case "Leader Completeness" ->
                         Volume.of(environment, machine).get(group).committedIndex() > index;
-                    case "Election Safety" ->
+                    // If the same member wins the term again, only its entries show it.
+                    case "Election Safety", "State Machine Safety" ->
                         volumes.containsKey(machine)
                                 && volumes.get(machine).get(group).term()
                                         >= replica.status().term();

@@ -21,6 +21,8 @@ enum PlantedStoreMistake {
     HEARTBEATS_TAKEN_FOR_ANOTHER_GROUPS(
             6, "server.raft.codec.MessageCodec", "write", HeartbeatOfGroupZero.class, "No Failure"),
     READ_BEFORE_ALL_IS_APPLIED(6, "server.raft.group.ReadBarriers", "applied", Latest.class, "S1"),
+    WRITE_ACKNOWLEDGED_BEFORE_IT_IS_APPLIED(
+            6, "server.raft.proposal.ProposalQueue", "completeAnswered", Latest.class, "Own Write"),
     REPEATED_REQUEST_APPLIED_AGAIN(1, "keyspace.dedup.ClientSessions", "remember", Nothing.class, "S3"),
     SNAPSHOT_WITHOUT_LEASES(11, "keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
     SNAPSHOT_WITHOUT_SESSIONS(11, "keyspace.state.StateBuilder", "addAnswer", Nothing.class, "S4"),
@@ -142,8 +144,8 @@ enum PlantedStoreMistake {
 
         @Advice.OnMethodExit
         @SuppressWarnings("UnusedVariable")
-        static void returned(@Advice.FieldValue(value = "appliedIndex", readOnly = false) long appliedIndex) {
-            appliedIndex = Math.max(0, appliedIndex - 1);
+        static void returned(@Advice.FieldValue(value = "applied", readOnly = false) Position applied) {
+            applied = new Position(Math.max(0, applied.index() - 1), applied.term());
         }
     }
 
