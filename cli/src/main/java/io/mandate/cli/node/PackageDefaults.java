@@ -97,7 +97,13 @@ final class PackageDefaults {
                 || (given.source() == Source.FILE && (fallback.source() != Source.FILE || hasTwoFiles));
         Path wanted = Path.of(given.value());
         Path used = Path.of(fallback.value());
-        if (wasOutranked && !isSame(wanted, used) && InitialCluster.hasBegunIn(used)) {
+        if (isSame(wanted, used) || !InitialCluster.hasBegunIn(used)) {
+            return;
+        }
+        if (!wasOutranked) {
+            findings.ignored(
+                    fallback.origin(), used + " has a node's data, but " + given.origin() + " names " + wanted, true);
+        } else {
             findings.fault(given.origin() + " names the data directory " + wanted + ", but the package's directory "
                     + used + " has a node's data, which would be left behind. To go on with those, set"
                     + " MANDATE_DATA_DIR=" + used + ", or move them to an empty " + wanted + ". To serve what "

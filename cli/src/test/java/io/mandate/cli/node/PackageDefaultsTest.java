@@ -144,6 +144,16 @@ class PackageDefaultsTest {
     }
 
     @Test
+    void dataThatAFlagLeavesBehindAreWarnedOf() throws IOException {
+        Path used = withFile("data", "identity");
+
+        assertThat(new ServerCommand()
+                        .configure(List.of("--data-dir=other"), Map.of("MANDATE_DEFAULT_DATA_DIR", used.toString()))
+                        .ignored())
+                .anyMatch(ignored -> ignored.suspicious() && ignored.cause().startsWith(used + " has a node's data"));
+    }
+
+    @Test
     void thePackagesDirectoryDoesNotBeginEmptyBesideTheDefaultOneOfEtcd() throws IOException {
         withFile("n1.etcd", "member/snap/db");
 
