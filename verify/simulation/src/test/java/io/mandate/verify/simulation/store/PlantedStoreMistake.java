@@ -24,30 +24,30 @@ enum PlantedStoreMistake {
     WRITE_ACKNOWLEDGED_BEFORE_IT_IS_APPLIED(
             6, "server.raft.proposal.ProposalQueue", "completeAnswered", Latest.class, "Own Write"),
     REPEATED_REQUEST_APPLIED_AGAIN(1, "keyspace.dedup.ClientSessions", "remember", Nothing.class, "S3"),
-    SNAPSHOT_WITHOUT_LEASES(11, "keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
+    SNAPSHOT_WITHOUT_LEASES(41, "keyspace.state.StateBuilder", "addLease", Nothing.class, "S4"),
     SNAPSHOT_WITHOUT_SESSIONS(11, "keyspace.state.StateBuilder", "addAnswer", Nothing.class, "S4"),
     SNAPSHOT_WITHOUT_MEMBERS(11, "keyspace.state.StateBuilder", "addMember", Nothing.class, "S4"),
     EVENTS_DROPPED_WHEN_A_WATCH_IS_SLOW(6, "server.watch.WatchHub", "unsyncAll", Nothing.class, "S5"),
-    RENEWAL_WITHOUT_EFFECT(1, "server.lease.LeaseClock", "renew", RenewedLongAgo.class, "L1"),
-    SUSPENSION_OF_THE_LEADER_COUNTED(431, "server.lease.SuspensionAwareClock", "read", AsPlanned.class, "L3"),
-    LEASE_NOT_GIVEN_ITS_WHOLE_TIME_BY_THE_NEXT_LEADER(6, "server.lease.LeaseClock", "start", LongAgo.class, "L4"),
+    RENEWAL_WITHOUT_EFFECT(6, "server.lease.LeaseClock", "renew", RenewedLongAgo.class, "L1"),
+    SUSPENSION_OF_THE_LEADER_COUNTED(531, "server.lease.SuspensionAwareClock", "read", AsPlanned.class, "L3"),
+    LEASE_NOT_GIVEN_ITS_WHOLE_TIME_BY_THE_NEXT_LEADER(1, "server.lease.LeaseClock", "start", LongAgo.class, "L4"),
     RENEWAL_THAT_LEAVES_THE_CHECKPOINT(
             41, "server.lease.LeaseRequests", "mayHaveReplicatedEnd", AlwaysFalse.class, "L1|L4"),
     LONG_LEASE_WITHOUT_A_CHECKPOINT(136, "server.lease.LeaseClock", "isIdle", AlwaysFalse.class, "L4"),
 
-    ABSENT_VOTER_TAKEN_FOR_LOST(53, "raft.Poll", "isUnopposed", AlwaysTrue.class, "Leader Completeness"),
+    ABSENT_VOTER_TAKEN_FOR_LOST(13, "raft.Poll", "isUnopposed", AlwaysTrue.class, "Leader Completeness"),
     RECOVERING_MEMBER_IGNORES_ITS_LOG(
-            203, "raft.Receiver", "logToDefend", NoneInARecovery.class, "Leader Completeness"),
+            733, "raft.Receiver", "logToDefend", NoneInARecovery.class, "Leader Completeness"),
     TRANSFERS_THAT_CANCEL_EACH_OTHER(
-            538, "server.raft.snapshot.GroupSnapshots", "isUnderWay", AlwaysFalse.class, "Progress"),
-    REPAIR_WITHIN_ONE_ELECTION_TIMEOUT(1_963, "raft.Leader", "canEndRecoveries", AlwaysFalse.class, "Progress") {
+            18, "server.raft.snapshot.GroupSnapshots", "isUnderWay", AlwaysFalse.class, "Progress"),
+    REPAIR_WITHIN_ONE_ELECTION_TIMEOUT(643, "raft.Leader", "canEndRecoveries", AlwaysFalse.class, "Progress") {
         /** A snapshot that has outlasted its term is installed too. */
         @Override
         List<Mutation> mutations() {
             return List.of(mutation(), new Mutation("io.mandate.raft.Receiver", "receiveLate", NoSnapshot.class));
         }
     },
-    RECOVERING_MEMBER_NEVER_STANDS(203, "raft.RaftCore", "mayCampaign", NotInARecovery.class, "Progress"),
+    RECOVERING_MEMBER_NEVER_STANDS(303, "raft.RaftCore", "mayCampaign", NotInARecovery.class, "Progress"),
     ELECTION_THAT_IGNORES_SLOW_DISKS(10, "raft.RaftCore", "waitsForDisk", AlwaysFalse.class, "Progress") {
         /** Late votes count too, and the timeout is extended afterwards. */
         @Override
@@ -59,10 +59,10 @@ enum PlantedStoreMistake {
         }
     },
     PROBE_ANSWERED_AFTER_THE_FSYNC(20, "raft.Receiver", "isHeartbeat", AlwaysFalse.class, "Progress"),
-    GIVEN_UP_DISK_WAITED_FOR(4_885, "server.raft.group.GroupCore", "giveUp", Nothing.class, "Progress"),
+    GIVEN_UP_DISK_WAITED_FOR(2_712, "server.raft.group.GroupCore", "giveUp", Nothing.class, "Progress"),
 
     SNAPSHOT_HEADER_NOT_CHECKED(
-            1_365,
+            2_925,
             "server.raft.snapshot.SnapshotReader",
             "requireChecksum",
             Nothing.class,
@@ -77,7 +77,7 @@ enum PlantedStoreMistake {
         }
     },
     DAMAGED_SNAPSHOT_PASSED_ON(
-            195, "server.raft.snapshot.SnapshotReceiver", "requireWhole", Nothing.class, "No Failure|Recovery") {
+            55, "server.raft.snapshot.SnapshotReceiver", "requireWhole", Nothing.class, "No Failure|Recovery") {
         /** The sender checks a snapshot too. */
         @Override
         List<Mutation> mutations() {
@@ -85,18 +85,18 @@ enum PlantedStoreMistake {
         }
     },
     LOST_TAIL_TAKEN_FOR_A_TORN_WRITE(
-            2_065,
+            2_005,
             "server.log.Recovery",
             "latestWitness",
             Absent.class,
             "Leader Completeness|State Machine Safety|Election Safety"),
-    OLDER_DISK_NOT_NOTICED(485, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
-    LEADER_WITH_A_HUNG_DISK_STAYS(34, "server.raft.host.StallDetector", "mustGiveWay", AlwaysFalse.class, "Progress"),
+    OLDER_DISK_NOT_NOTICED(35, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
+    LEADER_WITH_A_HUNG_DISK_STAYS(4, "server.raft.host.StallDetector", "mustGiveWay", AlwaysFalse.class, "Progress"),
     EVENT_FOR_EACH_DELETED_KEY(177, "keyspace.state.Changes", "areFewEnough", AlwaysTrue.class, "Events Fit"),
-    ANSWER_WITHOUT_A_BOUND(7, "keyspace.api.AnswerRules", "bytesMax", Unlimited.class, "Answer Fits"),
-    REPLAY_WITHOUT_TRIMMING(7, "server.raft.group.KeyspaceMachine", "mustTrimFirst", AlwaysFalse.class, "Data Fit"),
-    SNAPSHOT_LOADED_BESIDE_THE_OLD_DATA(2_987, "keyspace.Keyspace", "released", Itself.class, "Snapshot Fits"),
-    RESTORE_WITH_A_LEAST_STEP(9, "keyspace.api.RevisionClock", "revisionAfterRestore", LeastStep.class, "E1");
+    ANSWER_WITHOUT_A_BOUND(37, "keyspace.api.AnswerRules", "bytesMax", Unlimited.class, "Answer Fits"),
+    REPLAY_WITHOUT_TRIMMING(37, "server.raft.group.KeyspaceMachine", "mustTrimFirst", AlwaysFalse.class, "Data Fit"),
+    SNAPSHOT_LOADED_BESIDE_THE_OLD_DATA(14_947, "keyspace.Keyspace", "released", Itself.class, "Snapshot Fits"),
+    RESTORE_WITH_A_LEAST_STEP(309, "keyspace.api.RevisionClock", "revisionAfterRestore", LeastStep.class, "E1");
 
     /** A seed that detected the mistake when they were last searched. A search keeps to this seed's {@link Profile}. */
     final long knownSeed;
