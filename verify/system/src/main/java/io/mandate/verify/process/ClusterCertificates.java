@@ -27,7 +27,8 @@ public final class ClusterCertificates {
     private final CertifiedKey authority = CertifiedKey.selfSigned("authority", List.of());
     private final Path directory;
 
-    ClusterCertificates(Path directory) {
+    /** Writes the files "authority", "node" and "root" into a directory. */
+    public ClusterCertificates(Path directory) {
         this.directory = directory;
         try {
             authority.writeCertificate(file("authority"));

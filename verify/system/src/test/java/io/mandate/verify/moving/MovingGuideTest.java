@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.testkit.StoreProcess;
+import io.mandate.verify.process.ClusterCertificates;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of docs/server/moving-from-etcd.md as they are printed, with free ports for the temporary etcd. */
 @Tag("servers")
@@ -31,16 +35,25 @@ class MovingGuideTest {
     @TempDir
     Path home;
 
-    @Test
-    void theGuideMovesThereAndBackWithTokensThatGrow() throws IOException {
+    @ParameterizedTest(name = "root has a certificate and no password: {0}")
+    @ValueSource(booleans = {false, true})
+    void theGuideMovesThereAndBackWithTokensThatGrow(boolean certified) throws IOException {
         Iterator<String> steps = steps().iterator();
-        install("http://127.0.0.1:" + StoreProcess.freePort(), "http://127.0.0.1:" + StoreProcess.freePort());
+        install(
+                (certified ? "https" : "http") + "://127.0.0.1:" + StoreProcess.freePort(),
+                "http://127.0.0.1:" + StoreProcess.freePort());
+        if (certified) {
+            installCertificates();
+        }
         String before;
         try (ServerProcess etcd = start("etcd")) {
             etcd.awaitReadyLine(START);
             run("etcdctl put /app/a 1; etcdctl put /app/a 2; etcdctl put /app/gone 0");
             run("etcdctl put /app/b 3 --lease $(etcdctl lease grant 3600 | cut -d ' ' -f 2)");
-            run("etcdctl user add root:secret; etcdctl auth enable; echo ETCDCTL_USER=root:secret >>etcd.env");
+            run(
+                    certified
+                            ? "etcdctl user add root --no-password; etcdctl auth enable"
+                            : "etcdctl user add root:secret; etcdctl auth enable; echo ETCDCTL_USER=root:secret >>etcd.env");
             assertThat(writeGuardedBy(newToken())).isTrue();
             before = run(READ);
 
@@ -67,7 +80,9 @@ class MovingGuideTest {
             run(steps.next());
             try (ServerProcess temporary = start(steps.next())) {
                 temporary.awaitReadyLine(START);
-                run(steps.next());
+                String copy = steps.next();
+                run("touch back.db; set +e; mandate() { false; }; " + copy + "[ ! -e back.db ]");
+                run(copy);
             }
         }
         run(steps.next());
@@ -122,7 +137,7 @@ class MovingGuideTest {
         assertThat(writeGuardedBy(tokenOfMandate)).isFalse();
         assertThat(run("timeout 60 etcdctl watch --prefix /app --rev " + tokenOfMandate + " 2>&1 || true"))
                 .contains("required revision has been compacted");
-        assertThat(run("unset ETCDCTL_USER; etcdctl get /app/a 2>&1 || true")).contains("user name is empty");
+        assertThat(run("etcdctl auth status")).contains("Authentication Status: true");
     }
 
     private static List<String> steps() throws IOException {
@@ -179,6 +194,22 @@ class MovingGuideTest {
                 ETCDCTL_DIAL_TIMEOUT=60s
                 ETCDCTL_COMMAND_TIMEOUT=60s
                 """.formatted(clientUrl, peerUrl));
+    }
+
+    private void installCertificates() throws IOException {
+        ClusterCertificates certificates = new ClusterCertificates(home);
+        Files.writeString(
+                home.resolve("etcd.env"),
+                """
+                ETCD_CERT_FILE=%1$s
+                ETCD_KEY_FILE=%1$s
+                ETCD_TRUSTED_CA_FILE=%3$s
+                ETCD_CLIENT_CERT_AUTH=true
+                ETCDCTL_CERT=%2$s
+                ETCDCTL_KEY=%2$s
+                ETCDCTL_CACERT=%3$s
+                """.formatted(certificates.file("node"), certificates.file("root"), certificates.file("authority")),
+                StandardOpenOption.APPEND);
     }
 
     private static List<String> shell(String commands) {
