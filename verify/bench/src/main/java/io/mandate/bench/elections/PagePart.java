@@ -113,7 +113,7 @@ final class PagePart {
                 }
             }
             case "store" -> {
-                sideBySide("--rows start,cold,rss,cas,reads,handover --rounds 3 --heat 5 --warmup 2 --seconds 3");
+                sideBySide("--rows start,cold,rss,cas,reads,handover --rounds 3 --heat 5 --warmup 4 --seconds 3");
                 sideBySide("--rows failover --rounds 1 --kills 5 --heat 3 --warmup 0.1 --seconds 0.1");
             }
             case "four-cores" -> sideBySide("--only mandate --rows cas --rounds 1 --heat 15 --warmup 1 --seconds 3");
