@@ -53,7 +53,7 @@ class MovingGuideTest {
             run(
                     certified
                             ? "etcdctl user add root --no-password; etcdctl auth enable"
-                            : "etcdctl user add root:secret; etcdctl auth enable; echo ETCDCTL_USER=root:secret >>etcd.env");
+                            : "etcdctl user add root:pw; etcdctl auth enable; echo ETCDCTL_USER=root:pw >>etcd.env");
             assertThat(writeGuardedBy(newToken())).isTrue();
             before = run(READ);
 
