@@ -29,7 +29,6 @@ import io.mandate.verify.process.NodeClient;
 import io.mandate.verify.process.Pause;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -169,7 +168,7 @@ class FullStoreTest {
     }
 
     private static void load(ProcessCluster cluster, List<RequestsAtTheirLimits> clients, long fromRevision)
-            throws IOException, InterruptedException {
+            throws Exception {
         for (RequestsAtTheirLimits client : clients) {
             client.beginSlowReaders(fromRevision);
             client.beginReads();

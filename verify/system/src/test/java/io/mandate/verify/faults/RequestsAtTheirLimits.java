@@ -1,6 +1,5 @@
 package io.mandate.verify.faults;
 
-import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -8,7 +7,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
 import io.mandate.etcdapi.DeleteRangeRequest;
 import io.mandate.etcdapi.HashKVRequest;
 import io.mandate.etcdapi.KVGrpc;
@@ -42,6 +40,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -63,7 +62,8 @@ final class RequestsAtTheirLimits implements AutoCloseable {
     private final ManagedChannel channel;
     private final ManagedChannel slowChannel;
     private final List<Socket> sockets = new ArrayList<>();
-    private final List<ListenableFuture<?>> calls = new ArrayList<>();
+    private final List<CompletableFuture<Status.Code>> calls = new ArrayList<>();
+    private final List<ClientCall<?, ?>> unreadCalls = new ArrayList<>();
 
     RequestsAtTheirLimits(ProcessCluster cluster, ClusterNode node) {
         this.node = URI.create(node.clientUrl());
@@ -175,9 +175,24 @@ final class RequestsAtTheirLimits implements AutoCloseable {
         post("kv/put", "{\"key\":\"aw==\",\"prev_kv\":true,\"value\":\"" + value + "\"}");
     }
 
-    private <R> void call(MethodDescriptor<R, ?> method, R request) {
-        calls.add(ClientCalls.futureUnaryCall(
-                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(5, TimeUnit.MINUTES)), request));
+    /** Keeps only the status of the call: the answers of all clients together exceed the heap of the test. */
+    private <R, A> void call(MethodDescriptor<R, A> method, R request) {
+        CompletableFuture<Status.Code> end = new CompletableFuture<>();
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(5, TimeUnit.MINUTES);
+        // On the network's threads, so that only as many answers are decoded at a time as there are such threads.
+        ClientCall<R, A> call = channel.newCall(method, options.withExecutor(Runnable::run));
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        end.complete(status.getCode());
+                    }
+                },
+                new Metadata());
+        call.request(1);
+        call.sendMessage(request);
+        call.halfClose();
+        calls.add(end);
     }
 
     private <R, A> void unread(MethodDescriptor<R, A> method, List<R> requests) {
@@ -185,6 +200,7 @@ final class RequestsAtTheirLimits implements AutoCloseable {
         call.start(new ClientCall.Listener<>() {}, new Metadata());
         requests.forEach(call::sendMessage);
         call.halfClose();
+        unreadCalls.add(call);
     }
 
     private void post(String path, String body) throws IOException {
@@ -200,15 +216,10 @@ final class RequestsAtTheirLimits implements AutoCloseable {
     }
 
     /** Waits for the calls whose answers are read, and counts how they have ended. */
-    Map<Status.Code, Integer> awaitAnswers() throws InterruptedException {
+    Map<Status.Code, Integer> awaitAnswers() throws InterruptedException, ExecutionException {
         Map<Status.Code, Integer> ends = new TreeMap<>();
-        for (ListenableFuture<?> call : calls) {
-            try {
-                call.get();
-                ends.merge(Status.Code.OK, 1, Integer::sum);
-            } catch (ExecutionException refused) {
-                ends.merge(Status.fromThrowable(refused).getCode(), 1, Integer::sum);
-            }
+        for (CompletableFuture<Status.Code> call : calls) {
+            ends.merge(call.get(), 1, Integer::sum);
         }
         calls.clear();
         return ends;
@@ -216,6 +227,8 @@ final class RequestsAtTheirLimits implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        // The channel forgets a call that the node has ended, and would not release its unread answers.
+        unreadCalls.forEach(call -> call.cancel("the test has ended", null));
         channel.shutdownNow();
         slowChannel.shutdownNow();
         for (Socket socket : sockets) {
