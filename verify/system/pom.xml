@@ -225,6 +225,14 @@
       <id>long</id>
       <properties>
         <server.jvmOptions />
+        <!--
+          The clients of FullStoreTest receive more than 1 GB at a time. Leaks are still detected, but without a stack
+          trace for each access to a buffer, which would slow the clients of all tests here.
+        -->
+        <test.jvmOptions>
+          -Xmx1g -XX:MaxDirectMemorySize=4g -Djava.net.preferIPv4Stack=true -Dio.netty.leakDetection.level=paranoid
+          -Dio.netty.leakDetection.targetRecords=0
+        </test.jvmOptions>
       </properties>
       <dependencies>
         <!-- StoreConsoleTest starts it as a process; this has it built first. -->

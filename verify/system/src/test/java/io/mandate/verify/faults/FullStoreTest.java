@@ -176,13 +176,17 @@ class FullStoreTest {
         }
         Map<Status.Code, Integer> ends = new TreeMap<>();
         for (RequestsAtTheirLimits client : clients) {
-            client.awaitAnswers().forEach((code, count) -> ends.merge(code, count, Integer::sum));
+            for (Status end : client.awaitAnswers()) {
+                if (ends.merge(end.getCode(), 1, Integer::sum) == 1) {
+                    System.out.println("the first call to end with " + end.getCode() + ": " + end);
+                }
+            }
         }
         System.out.println("calls at their limits have ended with " + ends);
         assertThatAllLive(cluster);
         assertThat(ends)
                 .containsKeys(Status.Code.OK, Status.Code.RESOURCE_EXHAUSTED)
-                .doesNotContainKeys(Status.Code.INTERNAL, Status.Code.DEADLINE_EXCEEDED);
+                .doesNotContainKeys(Status.Code.INTERNAL, Status.Code.UNKNOWN, Status.Code.DEADLINE_EXCEEDED);
     }
 
     /** A lack of direct memory does not end the JVM, and shows only in the log. */

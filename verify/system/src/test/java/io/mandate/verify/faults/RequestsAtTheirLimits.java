@@ -38,8 +38,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +60,7 @@ final class RequestsAtTheirLimits implements AutoCloseable {
     private final ManagedChannel channel;
     private final ManagedChannel slowChannel;
     private final List<Socket> sockets = new ArrayList<>();
-    private final List<CompletableFuture<Status.Code>> calls = new ArrayList<>();
+    private final List<CompletableFuture<Status>> calls = new ArrayList<>();
     private final List<ClientCall<?, ?>> unreadCalls = new ArrayList<>();
 
     RequestsAtTheirLimits(ProcessCluster cluster, ClusterNode node) {
@@ -177,7 +175,7 @@ final class RequestsAtTheirLimits implements AutoCloseable {
 
     /** Keeps only the status of the call: the answers of all clients together exceed the heap of the test. */
     private <R, A> void call(MethodDescriptor<R, A> method, R request) {
-        CompletableFuture<Status.Code> end = new CompletableFuture<>();
+        CompletableFuture<Status> end = new CompletableFuture<>();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(5, TimeUnit.MINUTES);
         // On the network's threads, so that only as many answers are decoded at a time as there are such threads.
         ClientCall<R, A> call = channel.newCall(method, options.withExecutor(Runnable::run));
@@ -185,7 +183,7 @@ final class RequestsAtTheirLimits implements AutoCloseable {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        end.complete(status.getCode());
+                        end.complete(status);
                     }
                 },
                 new Metadata());
@@ -215,11 +213,11 @@ final class RequestsAtTheirLimits implements AutoCloseable {
         }
     }
 
-    /** Waits for the calls whose answers are read, and counts how they have ended. */
-    Map<Status.Code, Integer> awaitAnswers() throws InterruptedException, ExecutionException {
-        Map<Status.Code, Integer> ends = new TreeMap<>();
-        for (CompletableFuture<Status.Code> call : calls) {
-            ends.merge(call.get(), 1, Integer::sum);
+    /** Waits for the calls whose answers are read, and returns how they have ended. */
+    List<Status> awaitAnswers() throws InterruptedException, ExecutionException {
+        List<Status> ends = new ArrayList<>();
+        for (CompletableFuture<Status> call : calls) {
+            ends.add(call.get());
         }
         calls.clear();
         return ends;
@@ -227,8 +225,8 @@ final class RequestsAtTheirLimits implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        // The channel forgets a call that the node has ended, and would not release its unread answers.
-        unreadCalls.forEach(call -> call.cancel("the test has ended", null));
+        // If the node has closed the connection, gRPC releases the buffers of a call only when they have been read.
+        unreadCalls.forEach(call -> call.request(Integer.MAX_VALUE));
         channel.shutdownNow();
         slowChannel.shutdownNow();
         for (Socket socket : sockets) {
