@@ -21,9 +21,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +93,7 @@ public final class RolloutSimulation {
     private final Map<String, Effects> effects = new TreeMap<>();
     private final List<Instance> instances = new ArrayList<>();
     private final Map<String, Long> counts = new TreeMap<>();
+    private final Set<Term> termsWithRuns = new HashSet<>();
     /** When the log has said that a drain is overdue. */
     private final List<Long> overdue = new ArrayList<>();
 
@@ -127,7 +130,7 @@ public final class RolloutSimulation {
     public Result run() {
         violations.watch(this::simulate);
         Thread.interrupted(); // by the end of a term, while a run took its time
-        return new Result(new Outcome(violations.all(), 0, 0, 0, counts));
+        return new Result(new Outcome(violations.all(), termsWithRuns.size(), 0, 0, counts));
     }
 
     private void simulate() {
@@ -304,6 +307,7 @@ public final class RolloutSimulation {
     private void work(Instance instance, Term term, long slot) throws IOException, InterruptedException {
         Effects job = effectsOf(instance.settings.name());
         trace.event(instance.process, "RUNS %s for %d ms", instance.settings.name(), slot);
+        termsWithRuns.add(term);
         job.began(instance.settings.times(), slot, now());
         if (!calm && random.nextInt(12) == 0) {
             job.excuse(slot, slot);

@@ -30,9 +30,11 @@ class RolloutSimulationTest {
             Outcome outcome = new RolloutSimulation(seed).run().outcome();
             assertThat(outcome.violation()).as("./dev seed rollouts %d", seed).isNull();
             outcome.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+            counts.merge("terms", outcome.terms(), Long::sum);
         });
         // Too few events would test too little.
         assertThat(List.of(
+                        "terms",
                         "changed schedules",
                         "rollbacks",
                         "pauses",
