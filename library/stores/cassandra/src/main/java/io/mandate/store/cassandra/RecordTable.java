@@ -44,6 +44,8 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
                         + datacenterOf(found) + "': 3}', or with 1 instead of 3 if there is a single node");
             }
             String prefix = options.perDatacenter() ? datacenterOf(found) + "/" : "";
+            // Elections do not wait for this advice, and go on if the request for it fails.
+            RoleReplicas.check(session, options);
             return Durability.require(session, options, row).thenCompose(safe -> prepare(session, options, prefix));
         });
     }

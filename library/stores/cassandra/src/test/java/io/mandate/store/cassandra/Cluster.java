@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Cassandra nodes, each in a process of its own, with the keyspace {@code app} and the table of a store. Clients log
- * in, and may do what the guide tells an administrator to allow.
+ * in, and may do what the guide tells an administrator to allow. Every node has all records and all roles.
  */
 final class Cluster implements AutoCloseable {
     /** The class path of a server: the module {@code stores/cassandra-server} writes it. */
@@ -74,6 +74,7 @@ final class Cluster implements AutoCloseable {
                 parameters: [{seeds: "%4$s"}]
             authenticator: PasswordAuthenticator
             authorizer: CassandraAuthorizer
+            default_keyspace_rf: %6$d
             commitlog_sync: %5$s
             paxos_variant: v2
             """;
@@ -126,7 +127,7 @@ final class Cluster implements AutoCloseable {
                 ",", storagePorts.stream().map(port -> "127.0.0.1:" + port).toList());
         for (int i = 0; i < size; i++) {
             String settings =
-                    SETTINGS.formatted(Long.MAX_VALUE / size * i, storagePorts.get(i), ports.get(i), seeds, sync);
+                    SETTINGS.formatted(Long.MAX_VALUE / size * i, storagePorts.get(i), ports.get(i), seeds, sync, size);
             nodes.add(StoreProcess.start(directory -> command(directory, settings)));
         }
         IntStream.range(0, size).forEach(this::awaitServing);

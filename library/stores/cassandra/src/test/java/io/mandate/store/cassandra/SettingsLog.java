@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** What is logged about the settings of nodes while this is open. Thread-safe. */
 final class SettingsLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(Durability.class);
+    private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(Durability.class.getPackageName());
 
     final List<String> lines = new CopyOnWriteArrayList<>();
 

@@ -1,0 +1,57 @@
+package io.mandate.store.cassandra;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns if the loss of one node can lock this process out. Cassandra looks up the role of a session every few seconds,
+ * and by default keeps each role on a single node, however many replicas the records have.
+ */
+final class RoleReplicas {
+    private static final Logger LOG = LoggerFactory.getLogger(RoleReplicas.class);
+
+    private static final String REPLICATION =
+            "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'system_auth'";
+
+    /** Roles are read from a majority, and the smallest majority that survives a loss is two of three. */
+    private static final int REPLICAS_MIN = 3;
+
+    private RoleReplicas() {}
+
+    /** A server that keeps its roles elsewhere has no such keyspace, and gets no warning. */
+    static CompletionStage<Void> check(CqlSession session, CassandraOptions options) {
+        if (session.getContext().getAuthProvider().isEmpty()
+                || session.getMetadata().getNodes().size() < REPLICAS_MIN) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return session.executeAsync(SimpleStatement.newInstance(REPLICATION).setTimeout(options.timeout()))
+                .thenAccept(found -> found.currentPage().forEach(keyspace -> warnIfFew(options, replicas(keyspace))));
+    }
+
+    /** The options of a strategy are its class, and either one factor or a factor for each data center. */
+    private static int replicas(Row keyspace) {
+        Map<String, String> replication = keyspace.getMap(0, String.class, String.class);
+        return Objects.requireNonNull(replication).values().stream()
+                .filter(value -> value.matches("\\d{1,4}"))
+                .mapToInt(Integer::parseInt)
+                .sum();
+    }
+
+    /** A strategy without a factor, which counts as 0, puts the roles on every node. */
+    private static void warnIfFew(CassandraOptions options, int replicas) {
+        if (replicas > 0 && replicas < REPLICAS_MIN) {
+            LOG.warn(
+                    "store-depends-on-one-node store=\"{}\" cause=\"system_auth has a replication factor of {}\""
+                            + " remedy=\"raise it to 3 with ALTER KEYSPACE, and repair that keyspace\"",
+                    options.store(),
+                    replicas);
+        }
+    }
+}
