@@ -43,11 +43,18 @@ class EtcdDifferentialTest {
     @ValueSource(ints = {1, 3})
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void mandateAnswersAsEtcdDoes(int members) throws Exception {
-        RunReport report = play(TestedServer.etcd(), members, members, 2_000, UnaryOperator.identity());
+        RunReport report =
+                play(reference(TestedServer.etcd(), members), members, members, 2_000, UnaryOperator.identity());
         assertThat(report.differences()).as("%s", report).isEmpty();
         assertThat(report.passed()).as("%s", report).isTrue();
     }
 
+    /**
+     * The reference is a single etcd, because the members of etcd 3.5 diverge under these requests. If a transaction
+     * reads a future or compacted revision, the member that received it refuses it, and the others apply its writes.
+     *
+     * @see <a href="https://github.com/etcd-io/etcd/issues/18667">etcd's report</a>
+     */
     @ParameterizedTest(name = "{0} members")
     @ValueSource(ints = {1, 3})
     @Tag("long")
@@ -55,7 +62,7 @@ class EtcdDifferentialTest {
     void mandateAnswersAsEtcdDoesForLong(int members) throws Exception {
         long seed = Long.getLong("differential.seed", System.nanoTime());
         int requests = Integer.getInteger("differential.requests", 200_000);
-        RunReport report = play(TestedServer.etcd(), members, seed, requests, UnaryOperator.identity());
+        RunReport report = play(reference(TestedServer.etcd(), 1), members, seed, requests, UnaryOperator.identity());
         System.out.println(report);
         assertThat(report.differences()).as("%s", report).isEmpty();
         assertThat(report.passed()).as("%s", report).isTrue();
@@ -66,17 +73,25 @@ class EtcdDifferentialTest {
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void oneWrongAnswerIsDetected() throws Exception {
         RunReport tampered = play(
-                TestedServer.mandate(), 1, 4, 200, channel -> ClientInterceptors.intercept(channel, new WrongCount()));
+                reference(TestedServer.mandate(), 1),
+                1,
+                4,
+                200,
+                channel -> ClientInterceptors.intercept(channel, new WrongCount()));
         assertThat(tampered.differences()).isNotEmpty().allSatisfy(difference -> {
             assertThat(difference.left()).contains("count: 3");
             assertThat(difference.right()).contains("count: 4");
         });
     }
 
-    private RunReport play(ServerBinary leftBinary, int members, long seed, int requests, UnaryOperator<Channel> right)
+    private ProcessCluster reference(ServerBinary binary, int members) {
+        return ProcessCluster.of(binary, members, directory).start();
+    }
+
+    /** Closes the reference. */
+    private RunReport play(ProcessCluster reference, int members, long seed, int requests, UnaryOperator<Channel> right)
             throws InterruptedException {
-        try (ProcessCluster leftCluster =
-                        ProcessCluster.of(leftBinary, members, directory).start();
+        try (ProcessCluster leftCluster = reference;
                 ProcessCluster rightCluster = ProcessCluster.of(TestedServer.mandate(), members, directory)
                         .start()) {
             ManagedChannel leftChannel = channel(leftCluster);
