@@ -148,6 +148,11 @@ final class MemberDisk {
         return unforced.isEmpty();
     }
 
+    /** The term that was written last, whether or not it is durable yet. */
+    long term() {
+        return written.ballot.term();
+    }
+
     Ballot ballot() {
         return durable.ballot;
     }

@@ -86,9 +86,13 @@ final class Witness {
         }
     }
 
-    /** A leader that wants to hand over asks a member to stand for election: it must have the whole log (§3.10). */
+    /**
+     * A leader that wants to hand over asks a member to stand for election: it must have the whole log (§3.10). A
+     * member in a later term ignores the request, and a later leader may have replaced the entries that it had
+     * acknowledged.
+     */
     void handedOver(MemberDisk leader, long to, MemberDisk successor) {
-        if (successor.lastIndex() < leader.lastIndex()) {
+        if (successor.lastIndex() < leader.lastIndex() && successor.term() <= leader.term()) {
             throw new Violation(
                     "Leadership Transfer",
                     "member " + to + " has the log up to " + successor.lastIndex() + " of " + leader.lastIndex());

@@ -27,6 +27,11 @@ class RaftSimulationTest {
     }
 
     @Test
+    void deposedLeaderMayAskAMemberWhoseLogWasReplaced() {
+        assertThat(run(1_165_190).violation()).isNull();
+    }
+
+    @Test
     @Tag("long")
     void guaranteesHoldForMoreSeeds() {
         guaranteesHold(1, SEEDS_MORE);
