@@ -6,6 +6,7 @@ import io.mandate.election.internal.records.EmulationAccess;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.Watch;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -171,6 +173,40 @@ class LostCommitsTest {
         time.runFor(Duration.ofMillis(2 * TTL_MILLIS));
         assertThat(get(holder.renew(lease))).isEmpty();
         assertThat(keys()).isEmpty();
+    }
+
+    @Test
+    void aHolderSeesTheKeysOfItsAbandonedLeaseGo() {
+        long lease = grant();
+        delete(create("e/deleted", lease));
+        get(holder.renew(lease));
+        database.restore(2);
+
+        assertWatchOfHolderSeesTheEnd(lease, "e/deleted", () -> {});
+    }
+
+    @Test
+    void aHolderSeesTheKeysOfItsRevokedLeaseGo() {
+        long lease = grant();
+        create("e/key", lease);
+
+        assertWatchOfHolderSeesTheEnd(lease, "e/key", () -> get(observer.revoke(lease)));
+    }
+
+    /** A candidate on the holder's next lease waits behind such a key, and nobody else observes it. */
+    private void assertWatchOfHolderSeesTheEnd(long lease, String key, Runnable endLease) {
+        AtomicInteger changes = new AtomicInteger();
+        assertThat(get(holder.read(key))).isPresent();
+        Watch watch = holder.watch(key, changes::incrementAndGet);
+        endLease.run();
+        assertThat(get(holder.renew(lease))).isEmpty();
+        changes.set(0);
+
+        time.runFor(Duration.ofMillis(3 * TTL_MILLIS));
+
+        assertThat(changes).hasPositiveValue();
+        assertThat(keys()).isEmpty();
+        watch.close();
     }
 
     @Test

@@ -263,7 +263,7 @@ final class Leases {
                 .filter(lease -> lease.leaseId() == leaseId && lease.lives());
     }
 
-    /** Whether this client has granted or renewed a lease. */
+    /** Whether this client has granted or renewed a lease, and has not lost or revoked it since. */
     boolean isHeldHere(long leaseId) {
         return heldHere(leaseId).isPresent();
     }
@@ -420,10 +420,17 @@ final class Leases {
             } else if (living.get().lease.renewals() < written) {
                 deletions.mayBeUndone(leaseId);
             }
-            return living.isEmpty() || living.get().lease.renewals() < reliedOn
-                    ? CompletableFuture.completedFuture(Optional.empty())
-                    : renewAt(living.get().version, living.get().lease, renewal, attempts);
+            if (living.isEmpty() || living.get().lease.renewals() < reliedOn) {
+                letGo(leaseId);
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            return renewAt(living.get().version, living.get().lease, renewal, attempts);
         });
+    }
+
+    /** From now on this client observes the lease like another's, because its next candidates wait behind the keys. */
+    private void letGo(long leaseId) {
+        heldHere(leaseId).ifPresent(last -> held.remove(numberOf(leaseId)));
     }
 
     /** Notes that this client has deleted a key, or may have. */
@@ -438,7 +445,7 @@ final class Leases {
     }
 
     CompletableFuture<Void> revoke(long leaseId) {
-        heldHere(leaseId).ifPresent(last -> held.remove(numberOf(leaseId)));
+        letGo(leaseId);
         deletions.leaseEnded(leaseId);
         return end(leaseId, ATTEMPTS_MAX).thenRun(() -> ended.add(leaseId));
     }
