@@ -3,6 +3,8 @@ package io.mandate.store.cassandra;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +34,19 @@ final class RoleReplicas {
             return CompletableFuture.completedFuture(null);
         }
         return session.executeAsync(SimpleStatement.newInstance(REPLICATION).setTimeout(options.timeout()))
-                .thenAccept(found -> found.currentPage().forEach(keyspace -> warnIfFew(options, replicas(keyspace))));
+                .thenAccept(found -> found.currentPage().forEach(keyspace -> warnIfFew(options, replicas(keyspace))))
+                .exceptionally(failure -> {
+                    unchecked(options, failure);
+                    return null;
+                });
+    }
+
+    private static void unchecked(CassandraOptions options, Throwable failure) {
+        LOG.warn(
+                "store-settings-unchecked store=\"{}\" cause=\"{}\""
+                        + " remedy=\"see to it that system_auth has a replication factor of 3\"",
+                options.store(),
+                LogText.escaped(Causes.unwrap(failure).getMessage()));
     }
 
     /** The options of a strategy are its class, and either one factor or a factor for each data center. */

@@ -46,6 +46,15 @@ class SeveralNodesTest {
     }
 
     @Test
+    void aCheckOfTheRolesThatFailsSaysSo() {
+        session.close();
+
+        RoleReplicas.check(session, OPTIONS).toCompletableFuture().join();
+
+        assertThat(log.lines).anyMatch(line -> line.matches("store-settings-unchecked .*system_auth.*"));
+    }
+
+    @Test
     void rolesThatOneLostNodeTakesAwayAreNamed() {
         RoleReplicas.check(session, OPTIONS).toCompletableFuture().join();
         assertThat(log.lines).noneMatch(line -> line.startsWith("store-depends-on-one-node"));
