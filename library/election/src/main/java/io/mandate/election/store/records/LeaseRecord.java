@@ -26,6 +26,11 @@ record LeaseRecord(
     /** The holder's {@linkplain CasStore#keepConnection kept connection}, and how long the lease outlives it. */
     record Connection(String name, long graceMillis) {
         static final Connection NONE = new Connection("", 0);
+
+        /** Without a name there is no connection, and so no grace. */
+        Connection {
+            graceMillis = name.isEmpty() ? 0 : graceMillis;
+        }
     }
 
     /** A lease that is bound to no connection. */

@@ -27,4 +27,9 @@ class LeaseRecordTest {
         assertThat(bound.content()).isEqualTo(WITHOUT_DATE + "7 5 1@2/3 150 ");
         assertThat(LeaseRecord.of(bound.content())).isEqualTo(bound);
     }
+
+    @Test
+    void aConnectionWithoutANameIsNone() {
+        assertThat(LeaseRecord.of(WITHOUT_DATE + "7 0  150 ").connection()).isEqualTo(LeaseRecord.Connection.NONE);
+    }
 }
