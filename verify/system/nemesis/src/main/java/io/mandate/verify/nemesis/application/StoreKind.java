@@ -23,6 +23,10 @@ enum StoreKind {
     /** So long PostgreSQL's primary commits without its standby before it dies. */
     private static final Duration COMMITS_LOST = Duration.ofSeconds(1);
 
+    /** ZooKeeper's usual settings, under which Curator gets a session as short as the TTL. */
+    private static final List<String> ZOO_CFG =
+            List.of("tickTime=2000", "minSessionTimeout=4000", "maxSessionTimeout=40000");
+
     ServedStore start(Path directory) throws Exception {
         return switch (this) {
             case MANDATE -> cluster(node(), directory).asStore();
@@ -36,7 +40,7 @@ enum StoreKind {
                                 + " locked_by TEXT)");
                 yield ServedStore.postgres(replicas, COMMITS_LOST);
             }
-            case ZOOKEEPER -> ServedStore.zooKeeper(Ensemble.start(SERVERS, List.of("tickTime=2000"), List.of()));
+            case ZOOKEEPER -> ServedStore.zooKeeper(Ensemble.start(SERVERS, ZOO_CFG, List.of()));
             case KUBERNETES -> ServedStore.kubernetes(directory.resolve("kubeconfig"));
         };
     }

@@ -67,6 +67,12 @@ record UnguardedWork(Ledgers ledgers, Reporter reporter) {
                 .retryPolicy(new ExponentialBackoffRetry(1_000, 3))
                 .build();
         client.start();
+        client.blockUntilConnected();
+        int sessionMillis = client.getZookeeperClient().getZooKeeper().getSessionTimeout();
+        if (sessionMillis != Worker.TTL.toMillis()) {
+            throw new IllegalStateException("ZooKeeper has granted a session of " + sessionMillis + " ms instead of "
+                    + Worker.TTL.toMillis() + " ms, so the comparison would be unfair: change the servers' bounds");
+        }
         AtomicLong term = new AtomicLong(NOT_LEADING);
         LeaderLatch latch = new LeaderLatch(client, "/" + scenario);
         latch.addListener(new LeaderLatchListener() {
