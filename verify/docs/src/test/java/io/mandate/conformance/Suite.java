@@ -29,7 +29,8 @@ record Suite(String title, String text, List<Check> checks) {
             "CasStoreConformance",
                     List.of("Records", "Compare-and-set below emulated leases; on PostgreSQL without notifications."),
             "FailoverConformance", List.of("Failover", "Writes survive when the store's leader dies."),
-            "ElectionFailoverConformance", List.of("Elections", "Twenty elections go on while a server is killed."));
+            "ElectionFailoverConformance",
+                    List.of("Server killed", "Twenty elections go on while a server is killed."));
 
     /** All suites, each after those that it builds on. */
     static List<Suite> all() {
