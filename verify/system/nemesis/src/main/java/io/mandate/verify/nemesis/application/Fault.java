@@ -12,7 +12,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
@@ -52,13 +54,7 @@ enum Fault {
                     return true;
                 };
             }
-            case PAUSE_IN_TRANSACTION -> {
-                boolean inside = pauseWhileItWrites(fleet.stage.database().getPostgresDatabase(), victim);
-                yield () -> {
-                    victim.process().resume();
-                    return inside;
-                };
-            }
+            case PAUSE_IN_TRANSACTION -> pauseTheNextWriter(fleet, victim);
             case KILL -> {
                 victim.process().kill9();
                 yield () -> {
@@ -87,23 +83,36 @@ enum Fault {
         };
     }
 
-    /** Locks the ledgers until the victim's insert waits, and so holds its fence. Returns whether it has come. */
-    private static boolean pauseWhileItWrites(DataSource database, Instance victim) throws SQLException {
-        String waiting = "pg_stat_activity WHERE wait_event_type = 'Lock' AND application_name = '" + victim.name
-                + "' AND query LIKE '%" + Ledgers.markOf(Ledgers.TABLE) + "%'";
+    /**
+     * Locks the ledgers until an insert waits, and so holds its fence, and pauses the instance that sent it. Under
+     * ShedLock that is often not the last writer, because the lock moves with each run.
+     */
+    private static Injected pauseTheNextWriter(Fleet fleet, Instance lastWriter) throws SQLException {
+        DataSource database = fleet.stage.database().getPostgresDatabase();
+        Supplier<Optional<Instance>> waiting = () -> Stream.concat(Stream.of(lastWriter), fleet.instances.stream())
+                .filter(instance -> waitsToInsert(database, instance))
+                .findFirst();
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
             statement.execute("LOCK ledger IN EXCLUSIVE MODE");
-            boolean inside = holdsWithin(Worker.TTL, () -> hasRows(database, waiting));
-            victim.process().suspend();
-            return inside;
+            holdsWithin(Worker.TTL, () -> waiting.get().isPresent());
+            Optional<Instance> writer = waiting.get();
+            Instance paused = writer.orElse(lastWriter);
+            paused.process().suspend();
+            fleet.journal.note(paused + " is paused");
+            return () -> {
+                paused.process().resume();
+                return writer.isPresent();
+            };
         }
     }
 
-    private static boolean hasRows(DataSource database, String rows) {
+    private static boolean waitsToInsert(DataSource database, Instance instance) {
+        String waiting = "pg_stat_activity WHERE wait_event_type = 'Lock' AND application_name = '" + instance.name
+                + "' AND query LIKE '%" + Ledgers.markOf(Ledgers.TABLE) + "%'";
         try {
-            return PostgresReplicas.count(database, rows) > 0;
+            return PostgresReplicas.count(database, waiting) > 0;
         } catch (SQLException failed) {
             throw new IllegalStateException(failed);
         }
