@@ -331,19 +331,32 @@ final class Page {
 
     private String groups() {
         Table table = new Table("benchmark", "1 group", Metrics.COMPARED_GROUPS + " groups", "ratio");
-        List<Metric> one = Objects.requireNonNull(Metrics.GROUPS.get(1)).all();
-        List<Metric> many = Objects.requireNonNull(Metrics.GROUPS.get(Metrics.COMPARED_GROUPS))
-                .all();
+        List<Line> one = linesOfGroups(1);
+        List<Line> many = linesOfGroups(Metrics.COMPARED_GROUPS);
         for (int i = 0; i < one.size(); i++) {
-            Metric metric = one.get(i);
+            Metric metric = one.get(i).metric();
             table.row(
-                    metric.quantity(),
+                    one.get(i).label(),
                     compared(
                             part("groups").series("mandate", metric.id()),
-                            part("groups").series("mandate", many.get(i).id()),
+                            part("groups")
+                                    .series("mandate", many.get(i).metric().id()),
                             metric.unit()));
         }
         return table.markdownOfFigures() + notes("groups");
+    }
+
+    private static List<Line> linesOfGroups(int count) {
+        Metrics.Groups groups = Objects.requireNonNull(Metrics.GROUPS.get(count));
+        return List.of(
+                new Line("CAS, 256 outstanding", groups.throughput()),
+                new Line("CAS, 256 outstanding: p99", groups.p99()),
+                new Line("CAS, 256 outstanding: CPU time per 1,000", groups.serverCpu()),
+                new Line("CPU use of an idle node", groups.idleCpu()),
+                new Line("resident memory of a node after the load", groups.resident()),
+                new Line("threads of a node", groups.threads()),
+                new Line("start of three nodes, until each group takes a write", groups.start()),
+                new Line("node killed, until each group takes a write", groups.recovery()));
     }
 
     private String fourCores() {
