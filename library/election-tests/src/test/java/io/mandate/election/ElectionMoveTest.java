@@ -252,6 +252,24 @@ class ElectionMoveTest {
         assertThat(ledger.writers()).containsExactly("new", "next");
     }
 
+    /** The second move does not hold the election of the old instance, whose token the resource refuses. */
+    @Test
+    void aFurtherMoveDoesNotOfferTheJobToTheOldSpreading() {
+        fleet.soon(fleet.on(first, "mover").move("together").runAsync());
+        Election leaving = deploy(fleet.on(first, "new"), false);
+        fleet.runUntil(5);
+        deploy(fleet.on(first, "old"), true);
+        fleet.runUntil(10);
+
+        fleet.soon(leaving.closeAsync());
+        fleet.soon(fleet.on(first, "mover").move("further").runAsync());
+        fleet.runUntil(20);
+        deploy(fleet.on(first, "next"), false);
+
+        assertEachSlotOnceUntil(40);
+        assertThat(ledger.writers()).containsExactly("new", "next");
+    }
+
     @Test
     void aJobWithoutGuardsChangesItsSpreadingWithoutAnotherMove() {
         fleet.soon(fleet.on(first, "mover").move("earlier").runAsync());

@@ -169,9 +169,20 @@ final class MoveAttempt {
 
     private CompletionStage<Void> open(MoveRecord arrival) {
         return target.jobNames()
-                .thenCompose(names -> HeldElection.forEach(names, job -> target.changeJob(job, JobRecord::arrived)))
-                .thenCompose(freed -> target.put(Origins.keyOfMove(target.name()), arrival.text()))
+                .thenCompose(names -> HeldElection.forEach(names, job -> target.changeJob(job, MoveAttempt::opened)))
+                .thenCompose(changed -> target.put(Origins.keyOfMove(target.name()), arrival.text()))
                 .thenCompose(opened -> new WorkloadMove(target, clocks).dismissMembers());
+    }
+
+    /**
+     * A job that has not left keeps its token, which is below all of the new counter. Without it, an earlier term of
+     * the other spreading would take the job, and the guards would refuse its runs.
+     */
+    private static JobRecord opened(JobRecord job) {
+        JobRecord.Holder holder = job.holder();
+        return holder.token() == HeldElection.TOKEN_OF_DEPARTED
+                ? job.arrived()
+                : job.arrived().heldBy(holder.election(), holder.token());
     }
 
     /** Names the elections whose leaders have not handed over yet. */
