@@ -61,6 +61,7 @@ public final class RolloutSimulation {
     /** For a dead key, a turn and a retry. */
     private static final long UNJUDGED_MILLIS = 70_000;
 
+    private static final long SKEW_MILLIS_MAX = 1_000;
     private static final long SLOW_MILLIS_MAX = 12_000;
     private static final long STEP_MILLIS = 100;
 
@@ -250,7 +251,9 @@ public final class RolloutSimulation {
 
     private void resume(Jobs jobs, String job, long since) {
         jobs.resume(job).whenComplete((resumed, failure) -> {
-            effectsOf(job).excuse(since, now());
+            // A slot lies in the pause if it does by the clock of the leader.
+            long skew = faulty ? SKEW_MILLIS_MAX : 0;
+            effectsOf(job).excuse(since - skew, now() + skew);
             if (failure != null && failure.getCause() instanceof StoreException) {
                 time.after(1_000 * World.MILLI, () -> resume(jobs, job, since));
             }
@@ -270,7 +273,7 @@ public final class RolloutSimulation {
 
     private Instance start(Settings settings) {
         VirtualScheduler process = process("host");
-        process.setWallForward(faulty ? random.nextLong(-1_000, 1_000) * World.MILLI : 0);
+        process.setWallForward(faulty ? random.nextLong(-SKEW_MILLIS_MAX, SKEW_MILLIS_MAX) * World.MILLI : 0);
         trace.event(process, "starts with %s", settings);
         Instance instance = new Instance(process, settings, settings.join(candidate(process)));
         if (settings.is(Setting.ENABLED)) {

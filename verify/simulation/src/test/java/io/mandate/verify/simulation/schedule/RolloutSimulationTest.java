@@ -24,6 +24,12 @@ class RolloutSimulationTest {
         invariantsHold(1_000_000, 100_000);
     }
 
+    /** In this seed the leader's clock is ahead, and reaches a slot just before the job is resumed. */
+    @Test
+    void aPauseIsJudgedByTheClockOfTheLeader() {
+        assertThat(new RolloutSimulation(1_022_901).run().violation()).isNull();
+    }
+
     private static void invariantsHold(long first, long seeds) {
         Map<String, Long> counts = new ConcurrentHashMap<>();
         LongStream.range(first, first + seeds).parallel().forEach(seed -> {
