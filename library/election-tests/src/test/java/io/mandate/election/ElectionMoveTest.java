@@ -379,6 +379,42 @@ class ElectionMoveTest {
         assertThat(second.entries("shop/")).isEmpty();
     }
 
+    /** Each instance would get the election of one job, and wait for that of the other job until the timeout. */
+    @Test
+    void aMoveThatHasLostItsElectionDoesNotBlockTheNextOne() {
+        Election old = fleet.join("old");
+        List<String> jobs = List.of("bill", "mail");
+        jobs.forEach(job -> old.schedule(SECONDLY).name(job).spread(true).start(fleet.work(job)));
+        fleet.runUntil(3);
+        fleet.soon(old.closeAsync());
+        List<Leadership> busy = jobs.stream()
+                .map(job -> fleet.join(fleet.on(first, "busy").name("shop/jobs/" + job)))
+                .map(election -> fleet.soon(election.lead()))
+                .toList();
+
+        CompletableFuture<Boolean> paused = fleet.on(first, "a").move("here").runAsync();
+        fleet.runUntil(6);
+        fleet.process("a").pause(Duration.ofSeconds(10).toNanos());
+        CompletableFuture<Boolean> next = fleet.on(first, "b").move("here").runAsync();
+        fleet.runUntil(20);
+        sendToTheBack("b", "shop/jobs/mail/");
+        fleet.runUntil(50);
+        busy.forEach(Leadership::release);
+        fleet.runUntil(70);
+
+        assertThat(next).isCompletedWithValue(true);
+        assertThat(paused).isCompletedWithValue(false);
+    }
+
+    private void sendToTheBack(String candidate, String queue) {
+        Entry key = first.entries(queue).stream()
+                .filter(entry -> entry.value().equals(candidate))
+                .findFirst()
+                .orElseThrow();
+        LeaseStore store = first.client(fleet.process("operator"));
+        fleet.soon(store.delete(key.key(), key.creation()).toCompletableFuture());
+    }
+
     @Test
     void aStoreThatIsAwayDelaysTheMove() {
         deploy(first, "old");

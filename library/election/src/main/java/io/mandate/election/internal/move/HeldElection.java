@@ -1,5 +1,6 @@
 package io.mandate.election.internal.move;
 
+import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.candidate.ElectionSettings;
 import io.mandate.election.internal.candidate.HeldTerm;
 import io.mandate.election.internal.job.JobAdmin;
@@ -37,10 +38,13 @@ final class HeldElection {
     private final ElectionSettings settings;
     private final LeaseStore store;
     private final Map<String, Turn> turns = new LinkedHashMap<>();
+    private final CompletableFuture<HeldTerm> lost;
     private boolean released;
 
-    HeldElection(ElectionSettings settings) {
+    /** @param lost shared by both sides of a try; it fails when one of their terms ends, and never succeeds */
+    HeldElection(ElectionSettings settings, CompletableFuture<HeldTerm> lost) {
         this.settings = settings;
+        this.lost = lost;
         this.store = CheckedStore.of(settings.store());
     }
 
@@ -54,7 +58,18 @@ final class HeldElection {
 
     /** Waits for a term of the election itself. */
     CompletionStage<HeldTerm> hold() {
-        return turn(name()).term();
+        return hold(name());
+    }
+
+    /**
+     * Stops waiting when a term of this try ends. Another move may then hold that election, and each of the two would
+     * keep some elections and wait for those of the other.
+     */
+    private CompletableFuture<HeldTerm> hold(String election) {
+        CompletableFuture<HeldTerm> held = turn(election).term();
+        held.thenAccept(term -> term.ended()
+                .thenAccept(why -> lost.completeExceptionally(new TermEndedException(term + " is over: " + why, why))));
+        return held.applyToEither(lost, term -> term);
     }
 
     private synchronized Turn turn(String election) {
@@ -68,8 +83,7 @@ final class HeldElection {
     CompletionStage<Map<String, JobRecord>> holdJobs() {
         return jobs().thenCompose(jobs -> CompletableFuture.allOf(jobs.entrySet().stream()
                         .filter(job -> JobKeys.isSpread(job.getValue().holder().election(), job.getKey()))
-                        .map(job -> turn(new JobKeys(name(), job.getKey()).spreadElection())
-                                .term())
+                        .map(job -> hold(new JobKeys(name(), job.getKey()).spreadElection()))
                         .toArray(CompletableFuture<?>[]::new)))
                 .thenCompose(held -> jobs());
     }

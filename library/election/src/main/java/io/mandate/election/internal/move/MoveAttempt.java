@@ -54,8 +54,9 @@ final class MoveAttempt {
         this.move = move;
         this.clocks = clocks;
         this.random = random;
-        this.target = new HeldElection(move.target());
-        this.source = move.source().map(HeldElection::new);
+        CompletableFuture<HeldTerm> lost = new CompletableFuture<>();
+        this.target = new HeldElection(move.target(), lost);
+        this.source = move.source().map(from -> new HeldElection(from, lost));
     }
 
     /** Returns the record of the move; empty if it was made before. Call {@link #release} afterwards. */
