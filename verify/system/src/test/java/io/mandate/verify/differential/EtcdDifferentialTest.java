@@ -13,6 +13,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.mandate.etcdapi.MemberListResponse;
 import io.mandate.etcdapi.RangeResponse;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
@@ -62,7 +63,8 @@ class EtcdDifferentialTest {
     void mandateAnswersAsEtcdDoesForLong(int members) throws Exception {
         long seed = Long.getLong("differential.seed", System.nanoTime());
         int requests = Integer.getInteger("differential.requests", 200_000);
-        RunReport report = play(reference(TestedServer.etcd(), 1), members, seed, requests, UnaryOperator.identity());
+        RunReport report =
+                play(reference(TestedServer.etcd(), 1), members, seed, requests, EtcdDifferentialTest::firstMember);
         System.out.println(report);
         assertThat(report.differences()).as("%s", report).isEmpty();
         assertThat(report.passed()).as("%s", report).isTrue();
@@ -72,24 +74,33 @@ class EtcdDifferentialTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void oneWrongAnswerIsDetected() throws Exception {
-        RunReport tampered = play(
-                reference(TestedServer.mandate(), 1),
-                1,
-                4,
-                200,
-                channel -> ClientInterceptors.intercept(channel, new WrongCount()));
+        RunReport tampered = play(reference(TestedServer.mandate(), 1), 1, 4, 200, EtcdDifferentialTest::wrongCount);
         assertThat(tampered.differences()).isNotEmpty().allSatisfy(difference -> {
             assertThat(difference.left()).contains("count: 3");
             assertThat(difference.right()).contains("count: 4");
         });
     }
 
+    /** Cuts a list of members to its first, because the single etcd lists one. The short test compares whole lists. */
+    private static Object firstMember(Object answer) {
+        return answer instanceof MemberListResponse list
+                ? list.toBuilder().clearMembers().addMembers(list.getMembers(0)).build()
+                : answer;
+    }
+
+    /** Adds one to the count of a range's answer that counts 3 keys. */
+    private static Object wrongCount(Object answer) {
+        return answer instanceof RangeResponse range && range.getCount() == 3
+                ? range.toBuilder().setCount(4).build()
+                : answer;
+    }
+
     private ProcessCluster reference(ServerBinary binary, int members) {
         return ProcessCluster.of(binary, members, directory).start();
     }
 
-    /** Closes the reference. */
-    private RunReport play(ProcessCluster reference, int members, long seed, int requests, UnaryOperator<Channel> right)
+    /** Compares the reference's answers with Mandate's after {@code change}, and closes the reference. */
+    private RunReport play(ProcessCluster reference, int members, long seed, int requests, UnaryOperator<Object> change)
             throws InterruptedException {
         try (ProcessCluster leftCluster = reference;
                 ProcessCluster rightCluster = ProcessCluster.of(TestedServer.mandate(), members, directory)
@@ -100,7 +111,7 @@ class EtcdDifferentialTest {
                 String replay = DifferentialMain.class.getName() + " --seed " + seed + " --requests " + requests;
                 return DifferentialRun.play(
                         leftChannel,
-                        right.apply(rightChannel),
+                        ClientInterceptors.intercept(rightChannel, new ChangedAnswers(change)),
                         new RunOptions(seed, requests, DIFFERENCES_MAX, DeliberateDifference.ALL, replay));
             } finally {
                 leftChannel.shutdownNow();
@@ -118,8 +129,8 @@ class EtcdDifferentialTest {
                 .build();
     }
 
-    /** Adds one to the count of every range's answer that counts 3 keys. */
-    private static final class WrongCount implements ClientInterceptor {
+    /** Passes every answer through a function that keeps its class. */
+    private record ChangedAnswers(UnaryOperator<Object> change) implements ClientInterceptor {
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
             return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
@@ -129,7 +140,7 @@ class EtcdDifferentialTest {
                             new SimpleForwardingClientCallListener<>(listener) {
                                 @Override
                                 public void onMessage(A message) {
-                                    super.onMessage(tampered(message));
+                                    super.onMessage(changed(message));
                                 }
                             },
                             headers);
@@ -138,10 +149,8 @@ class EtcdDifferentialTest {
         }
 
         @SuppressWarnings("unchecked") // the message keeps its class
-        private static <A> A tampered(A message) {
-            return message instanceof RangeResponse range && range.getCount() == 3
-                    ? (A) range.toBuilder().setCount(4).build()
-                    : message;
+        private <A> A changed(A message) {
+            return (A) change.apply(message);
         }
     }
 }
