@@ -110,19 +110,44 @@ class StoreSimulationTest {
         return result;
     }
 
-    /** Members that are behind, and entries that are applied late, are then read from the log. */
+    /**
+     * Members that are behind, and entries that are applied late, are then read from the log. Slow disks keep the usual
+     * size of a message, which is also that of a read: with 500 bytes for each slow read, a member never catches up.
+     */
     @Test
     @Tag("long")
     void invariantsHoldWithLittleMemory() {
-        MutatedSimulation simulation =
-                new MutatedSimulation(StoreSimulation.class, "io.mandate.raft.RaftOptions", "of", LittleMemory.class);
+        MutatedSimulation small = withOptions(SmallMessagesAndLittleMemory.class);
+        MutatedSimulation usual = withOptions(LittleMemory.class);
         for (long seed = 1; seed <= SEEDS_WITH_LITTLE_MEMORY; seed++) {
+            MutatedSimulation simulation = Profile.of(seed) == Profile.SLOWNESS ? usual : small;
             assertThat(simulation.run(seed)).as("seed " + seed).isEmpty();
         }
     }
 
+    private static MutatedSimulation withOptions(Class<?> advice) {
+        return new MutatedSimulation(StoreSimulation.class, "io.mandate.raft.RaftOptions", "of", advice);
+    }
+
     private static final class LittleMemory {
         private LittleMemory() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.Return(readOnly = false) RaftOptions options) {
+            options = new RaftOptions(
+                    options.electionTimeoutNanos(),
+                    options.heartbeatNanos(),
+                    options.candidateOffset(),
+                    options.messageBytesMax(),
+                    2_000,
+                    1_000,
+                    options.uncommittedBytesMax());
+        }
+    }
+
+    private static final class SmallMessagesAndLittleMemory {
+        private SmallMessagesAndLittleMemory() {}
 
         @Advice.OnMethodExit
         @SuppressWarnings("UnusedVariable")
