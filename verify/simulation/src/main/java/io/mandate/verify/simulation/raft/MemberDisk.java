@@ -40,10 +40,13 @@ final class MemberDisk {
 
         /** The ballot that the witness of the log has for this content. */
         Ballot witnessed() {
-            return ballot.ifLost(
-                    entries.isEmpty()
-                            ? start.last()
-                            : entries.lastEntry().getValue().position());
+            return ballot.ifLost(last());
+        }
+
+        Position last() {
+            return entries.isEmpty()
+                    ? start.last()
+                    : entries.lastEntry().getValue().position();
         }
 
         /** Whether a reminder names a later term than this has, or a later entry than this has or doubts. */

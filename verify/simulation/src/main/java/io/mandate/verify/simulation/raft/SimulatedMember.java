@@ -84,6 +84,12 @@ final class SimulatedMember {
     private boolean hasWitness;
     private boolean wasDamaged;
 
+    /**
+     * Whether a lost tail has brought back an entry that a leader had replaced with entries of an earlier term. That
+     * entry settles the doubt about them, so a later reminder of them rightly begins a recovery.
+     */
+    private boolean regainedReplacedEntry;
+
     /** What proves that its disk has gone back to an image, the last time that it did. */
     private Message.@Nullable Reminder proof;
 
@@ -148,6 +154,7 @@ final class SimulatedMember {
     void loseTail(MemberDisk.Content image) {
         timeline.tell(() -> "member " + id + " loses the tail of its log");
         wasDamaged = true;
+        regainedReplacedEntry |= image.last().term() > disk.image().last().term();
         disk.loseTail(image);
     }
 
@@ -250,7 +257,7 @@ final class SimulatedMember {
             if (wasRecovering && !running.ballot().isRecovering()) {
                 requireNoForgottenVote(network.member(message.from()), message.term());
             }
-            if (proof == null && running.ballot().isRecovering()) {
+            if (proof == null && !regainedReplacedEntry && running.ballot().isRecovering()) {
                 throw new Violation("No False Alarm", "member " + id + " holds that it has gone back: " + message);
             }
         });

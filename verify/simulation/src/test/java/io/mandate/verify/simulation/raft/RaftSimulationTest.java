@@ -32,6 +32,11 @@ class RaftSimulationTest {
     }
 
     @Test
+    void memberThatRegainsAReplacedEntryMayRecover() {
+        assertThat(run(1_329_459).violation()).isNull();
+    }
+
+    @Test
     @Tag("long")
     void guaranteesHoldForMoreSeeds() {
         guaranteesHold(1, SEEDS_MORE);
