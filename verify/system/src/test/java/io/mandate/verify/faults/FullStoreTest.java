@@ -177,8 +177,8 @@ class FullStoreTest {
         Map<Status.Code, Integer> ends = new TreeMap<>();
         for (RequestsAtTheirLimits client : clients) {
             for (Status end : client.awaitAnswers()) {
-                if (ends.merge(end.getCode(), 1, Integer::sum) == 1) {
-                    System.out.println("the first call to end with " + end.getCode() + ": " + end);
+                if (ends.merge(meaning(end), 1, Integer::sum) == 1) {
+                    System.out.println("the first call to end with " + meaning(end) + ": " + end);
                 }
             }
         }
@@ -187,6 +187,13 @@ class FullStoreTest {
         assertThat(ends)
                 .containsKeys(Status.Code.OK, Status.Code.RESOURCE_EXHAUSTED)
                 .doesNotContainKeys(Status.Code.INTERNAL, Status.Code.UNKNOWN, Status.Code.DEADLINE_EXCEEDED);
+    }
+
+    /** "Too many requests" is a refusal. It has the code of an exception, UNKNOWN, because it has that code in etcd. */
+    private static Status.Code meaning(Status end) {
+        return String.valueOf(end.getDescription()).startsWith("etcdserver: too many requests")
+                ? Status.Code.RESOURCE_EXHAUSTED
+                : end.getCode();
     }
 
     /** A lack of direct memory does not end the JVM, and shows only in the log. */
