@@ -15,6 +15,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mandate.etcdapi.MemberListResponse;
 import io.mandate.etcdapi.RangeResponse;
+import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.TestedServer;
@@ -109,15 +110,25 @@ class EtcdDifferentialTest {
             ManagedChannel rightChannel = channel(rightCluster);
             try {
                 String replay = DifferentialMain.class.getName() + " --seed " + seed + " --requests " + requests;
-                return DifferentialRun.play(
+                RunReport report = DifferentialRun.play(
                         leftChannel,
                         ClientInterceptors.intercept(rightChannel, new ChangedAnswers(change)),
                         new RunOptions(seed, requests, DIFFERENCES_MAX, DeliberateDifference.ALL, replay));
+                requireRunning(leftCluster, report);
+                requireRunning(rightCluster, report);
+                return report;
             } finally {
                 leftChannel.shutdownNow();
                 rightChannel.shutdownNow();
             }
         }
+    }
+
+    /** A server that has ended differs in every later answer, and only its log says why. */
+    private static void requireRunning(ProcessCluster cluster, RunReport report) {
+        assertThat(cluster.nodes())
+                .as(() -> report + "\nthe logs of " + cluster.kind() + ":" + cluster.logTails())
+                .allMatch(ClusterNode::isRunning, "running");
     }
 
     /** Connects to the member after the leader. */
