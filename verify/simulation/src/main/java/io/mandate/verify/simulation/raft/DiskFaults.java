@@ -63,7 +63,7 @@ final class DiskFaults {
 
     private void damage(SimulatedMember member, MemberDisk.Content image, boolean witnessed) {
         if (witnessed) {
-            if (crash(member)) {
+            if (member.disk().canLoseTailTo(image) && crash(member)) {
                 member.loseTail(image);
                 timeline.count("lost tails");
                 crashLeadersSometimes();

@@ -27,6 +27,9 @@ final class MemberDisk {
         TreeMap<Long, Entry> entries = new TreeMap<>();
         StateMachine state = new StateMachine();
 
+        /** Of an image: how often its disk had gone back when it was taken. */
+        int history;
+
         Content(Configuration configuration) {
             start = Snapshot.initial(configuration);
         }
@@ -83,6 +86,7 @@ final class MemberDisk {
     private final Content written;
 
     private final Deque<Write> unforced = new ArrayDeque<>();
+    private int history;
 
     MemberDisk(Configuration configuration) {
         durable = new Content(configuration);
@@ -117,11 +121,21 @@ final class MemberDisk {
     Content image() {
         Content image = new Content(Configuration.EMPTY);
         image.become(durable);
+        image.history = history;
         return image;
+    }
+
+    /**
+     * Whether a lost tail can leave this image. One that was taken before the disk went back cannot be left: it may
+     * have entries of a later term than the witness knows.
+     */
+    boolean canLoseTailTo(Content image) {
+        return image.history == history;
     }
 
     /** Goes back to an image while the member is down. */
     void goBack(Content image) {
+        history++;
         durable.become(image);
         written.become(image);
     }
@@ -129,9 +143,9 @@ final class MemberDisk {
     /** As {@link #goBack}, but the witness of the log is intact. */
     void loseTail(Content image) {
         Ballot witnessed = durable.witnessed();
-        goBack(image);
+        durable.become(image);
         durable.ballot = witnessed;
-        written.ballot = witnessed;
+        written.become(durable);
     }
 
     boolean contradicts(Reminder reminder) {

@@ -37,6 +37,11 @@ class RaftSimulationTest {
     }
 
     @Test
+    void lostTailDoesNotUndoAnOlderImage() {
+        assertThat(run(1_053_354).violation()).isNull();
+    }
+
+    @Test
     @Tag("long")
     void guaranteesHoldForMoreSeeds() {
         guaranteesHold(1, SEEDS_MORE);
