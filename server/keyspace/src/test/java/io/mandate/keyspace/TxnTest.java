@@ -241,6 +241,16 @@ class TxnTest {
     }
 
     @Test
+    void aKeyThatOneTransactionDeletesAndPutsOutlivesACompactionAtThatRevision() {
+        store.must(put("a", "1"));
+        store.must(all(delete(Store.from("a")), put("a", "2")));
+
+        store.compactAndTrim(3);
+
+        assertThat(store.everything()).containsExactly(keyValue("a", "2", 3, 3, 1, 0));
+    }
+
+    @Test
     void aReadOnlyTransactionReadsOneRevision() {
         store.must(put("a", "1"));
         KeyValue a = keyValue("a", "1", 2, 2, 1, 0);

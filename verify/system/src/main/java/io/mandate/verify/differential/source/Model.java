@@ -5,7 +5,9 @@ import io.mandate.etcdapi.CompactionRequest;
 import io.mandate.etcdapi.LeaseGrantRequest;
 import io.mandate.etcdapi.LeaseGrantResponse;
 import io.mandate.etcdapi.LeaseRevokeRequest;
+import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.verify.differential.step.Requests;
 import io.mandate.verify.differential.step.Step;
 import io.mandate.verify.differential.step.StepAnswer;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What the request generator knows about the store, from the answers of the left server: so most requests refer to
@@ -24,6 +27,7 @@ public final class Model {
     private final List<Long> leases = new ArrayList<>();
     private final Map<Integer, SortedSet<Long>> watchersByStream = new TreeMap<>();
     private final Map<String, Message> answers = new HashMap<>();
+    private final SortedSet<Long> deletionsToTheEnd = new TreeSet<>();
     private long revision = 1;
     private long compactedRevision;
     private long leaseChosenByServer;
@@ -35,6 +39,11 @@ public final class Model {
     /** 0 before the first compaction. */
     long compactedRevision() {
         return compactedRevision;
+    }
+
+    /** Whether the transaction of this revision had a delete "from this key on", so that it may change a key twice. */
+    boolean mayChangeAKeyTwice(long changed) {
+        return deletionsToTheEnd.contains(changed);
     }
 
     /** The latest lease whose id the server chose. */
@@ -96,6 +105,9 @@ public final class Model {
         }
         if (call.request() instanceof CompactionRequest compaction) {
             compactedRevision = Math.max(compactedRevision, compaction.getRevision());
+            deletionsToTheEnd.headSet(compactedRevision).clear();
+        } else if (call.request() instanceof TxnRequest transaction && deletesToTheEnd(transaction)) {
+            deletionsToTheEnd.add(answer.revision());
         } else if (call.request() instanceof LeaseRevokeRequest revoke) {
             leases.remove(revoke.getID());
         }
@@ -105,5 +117,12 @@ public final class Model {
                 leaseChosenByServer = granted.getID();
             }
         });
+    }
+
+    private static boolean deletesToTheEnd(TxnRequest transaction) {
+        return Stream.concat(transaction.getSuccessList().stream(), transaction.getFailureList().stream())
+                .anyMatch(operation ->
+                        operation.getRequestDeleteRange().getRangeEnd().equals(Requests.ZERO)
+                                || (operation.hasRequestTxn() && deletesToTheEnd(operation.getRequestTxn())));
     }
 }

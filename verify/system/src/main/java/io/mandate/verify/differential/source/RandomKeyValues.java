@@ -139,6 +139,11 @@ final class RandomKeyValues {
         } else {
             revision = random.pick(0L, -1L, -1000L, Long.MIN_VALUE, Long.MAX_VALUE);
         }
+        // If a revision deletes a key and puts it again, etcd 3.5 loses the value in a compaction at that revision. Its
+        // process then crashes in the next read of the key.
+        while (model.mayChangeAKeyTwice(revision)) {
+            revision--;
+        }
         return CompactionRequest.newBuilder()
                 .setRevision(revision)
                 .setPhysical(random.chance(40))
