@@ -54,6 +54,12 @@ class FullStoreTest {
     private static final String NO_SPACE = "database space exceeded";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+    /**
+     * gRPC holds an answer in direct memory until it is complete, and this JVM has 4 GB of that. So only some clients
+     * read the whole store, each of which needs less than a node's heap.
+     */
+    private static final int WHOLE_READS_MEGABYTES = 3 << 10;
+
     /** A small heap that is three quarters full has no room for the copies of a largest value. */
     private static final ByteString OVERWRITTEN = LARGEST.substring(0, 128 << 10);
 
@@ -146,7 +152,8 @@ class FullStoreTest {
         List<RequestsAtTheirLimits> clients = new ArrayList<>();
         try {
             for (int i = 0; i < 3 * clientsPerNode; i++) {
-                clients.add(new RequestsAtTheirLimits(cluster, cluster.node(i % 3)));
+                clients.add(new RequestsAtTheirLimits(
+                        cluster, cluster.node(i % 3), i < WHOLE_READS_MEGABYTES / heapMegabytes));
             }
             load(cluster, clients, fromRevision);
             fill(cluster, node, values, 2 * keys);

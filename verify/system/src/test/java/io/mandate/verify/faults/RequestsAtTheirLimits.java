@@ -57,14 +57,17 @@ final class RequestsAtTheirLimits implements AutoCloseable {
             RangeRequest.newBuilder().setKey(FIRST_KEY).setRangeEnd(END_OF_KEYS).build();
 
     private final URI node;
+    private final boolean readsWholeStore;
     private final ManagedChannel channel;
     private final ManagedChannel slowChannel;
     private final List<Socket> sockets = new ArrayList<>();
     private final List<CompletableFuture<Status>> calls = new ArrayList<>();
     private final List<ClientCall<?, ?>> unreadCalls = new ArrayList<>();
 
-    RequestsAtTheirLimits(ProcessCluster cluster, ClusterNode node) {
+    /** Without {@code readsWholeStore}, the client asks for the whole store too, but leaves those answers unread. */
+    RequestsAtTheirLimits(ProcessCluster cluster, ClusterNode node, boolean readsWholeStore) {
         this.node = URI.create(node.clientUrl());
+        this.readsWholeStore = readsWholeStore;
         this.channel = cluster.channelBuilder(node.endpoint())
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
@@ -109,9 +112,16 @@ final class RequestsAtTheirLimits implements AutoCloseable {
     }
 
     void beginReads() {
-        call(KVGrpc.getRangeMethod(), ALL);
-        call(KVGrpc.getRangeMethod(), ALL.toBuilder().setKeysOnly(true).build());
-        call(KVGrpc.getRangeMethod(), ALL.toBuilder().setLimit(10_000).build());
+        for (RangeRequest large : List.of(
+                ALL,
+                ALL.toBuilder().setKeysOnly(true).build(),
+                ALL.toBuilder().setLimit(10_000).build())) {
+            if (readsWholeStore) {
+                call(KVGrpc.getRangeMethod(), large);
+            } else {
+                unread(KVGrpc.getRangeMethod(), List.of(large));
+            }
+        }
         call(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(LARGEST).build());
         call(
                 KVGrpc.getRangeMethod(),
