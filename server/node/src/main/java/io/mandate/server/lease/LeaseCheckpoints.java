@@ -53,7 +53,7 @@ final class LeaseCheckpoints {
             proposing = false;
             context.unsettled.clear();
         }
-        context.clock.inherit(keyspace.appliedIndex(), context.nowNanos);
+        context.clock.inherit(context.nowNanos);
         for (Lease lease : keyspace.leases()) {
             if (lease.hasEnd()) {
                 context.clock.resume(lease, lease.endNanos() - offsetNanos);

@@ -75,10 +75,11 @@ final class LeaseClock {
     /** The slots of leases in their grace. It is not for the next leader, which a holder may need longer to find. */
     private final BitSet disconnected = new BitSet();
 
-    /** The last grant that an earlier leader may have renewed, and when this one took over. */
-    private long inheritedIndex = -1;
+    /** The slots of leases that this leader has granted, which no earlier one can have renewed. */
+    private final BitSet grantedHere = new BitSet();
 
-    private long inheritedNanos;
+    /** When this leader took over. */
+    private long inheritedNanos = Long.MIN_VALUE;
 
     /** Head of the free list, -1 if it is empty; each free slot has the next one in {@link #grants}. */
     private long freeSlot = -1;
@@ -93,7 +94,7 @@ final class LeaseClock {
         renewed.clear();
         checkpointed.clear();
         disconnected.clear();
-        inheritedIndex = -1;
+        grantedHere.clear();
         ids = new long[SLOTS_FIRST];
         grants = new long[SLOTS_FIRST];
         ttlMillis = new long[SLOTS_FIRST];
@@ -115,6 +116,11 @@ final class LeaseClock {
     /** Starts the time of a granted lease; no effect if this grant is known. */
     void start(Lease lease, long nowNanos) {
         slotOf(lease, nowNanos);
+    }
+
+    /** As {@link #start}, for a lease that this leader has granted. */
+    void granted(Lease lease, long nowNanos) {
+        grantedHere.set(slotOf(lease, nowNanos));
     }
 
     /** Starts a lease whose deadline is known. */
@@ -169,6 +175,7 @@ final class LeaseClock {
         renewed.clear(slot);
         disconnected.clear(slot);
         checkpointed.clear(slot);
+        grantedHere.clear(slot);
         if (slot < connections.length) {
             connections[slot] = 0;
         }
@@ -218,11 +225,10 @@ final class LeaseClock {
     }
 
     /**
-     * The leases granted up to an index have no early end within a TTL from now. An earlier leader may have renewed
-     * them on later connections than this one hears of.
+     * Only {@link #granted} leases can end early within a TTL from now. An earlier leader may have renewed the others
+     * on later connections than this one hears of.
      */
-    void inherit(long grantIndex, long nowNanos) {
-        inheritedIndex = grantIndex;
+    void inherit(long nowNanos) {
         inheritedNanos = nowNanos;
     }
 
@@ -231,7 +237,7 @@ final class LeaseClock {
         int slot = slotOf(lease, nowNanos);
         if (slot < connections.length && connections[slot] == connection && heap.contains(slot)) {
             long endNanos = nowNanos + ttlNanos(graceMillis);
-            if (grants[slot] <= inheritedIndex) {
+            if (!grantedHere.get(slot)) {
                 endNanos = Math.max(endNanos, inheritedNanos + ttlNanos(ttlMillis[slot]));
             }
             deadlines[slot] = Math.min(deadlines[slot], endNanos);

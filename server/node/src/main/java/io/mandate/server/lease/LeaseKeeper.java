@@ -233,7 +233,7 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
             return;
         }
         if (change instanceof Applied.LeaseStarted started) {
-            context.clock.start(started.lease(), context.nowNanos);
+            context.clock.granted(started.lease(), context.nowNanos);
         } else {
             context.clock.end(change.leaseId());
             requests.ended(change.leaseId());

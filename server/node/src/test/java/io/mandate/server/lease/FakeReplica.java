@@ -57,7 +57,12 @@ final class FakeReplica implements Replica {
     }
 
     Applied apply(long entryTerm, Request request) {
-        Applied applied = keyspace.apply(keyspace.appliedIndex() + 1, entryTerm, request);
+        return apply(keyspace.appliedIndex() + 1, entryTerm, request);
+    }
+
+    /** The requests of one batch have the same index. */
+    Applied apply(long index, long entryTerm, Request request) {
+        Applied applied = keyspace.apply(index, entryTerm, request);
         listeners.forEach(listener -> listener.applied(entryTerm, List.of(applied)));
         return applied;
     }

@@ -52,7 +52,7 @@ final class LeaseSimulation {
     /** A keeper that sleeps for up to 100 ms cannot distinguish a suspension of up to this length from a delay. */
     private static final long UNNOTICED_NANOS_MAX = 100 * MILLI + SuspensionAwareClock.LATE_NANOS_MAX;
 
-    private record CommittedEntry(long term, Request request) {}
+    private record CommittedEntry(long index, long term, Request request) {}
 
     private record PendingProof(CompletableFuture<Long> proof, long startedNanos) {}
 
@@ -106,6 +106,9 @@ final class LeaseSimulation {
     private final Mutant mutant;
     private final List<CommittedEntry> log = new ArrayList<>();
 
+    /** Below 1, requests share an entry, as in batches. Above 1, other writes lie between them. */
+    private final double entriesPerRequest;
+
     /** Proposals with an unknown outcome that are committed later. */
     private final List<Request> lateCommits = new ArrayList<>();
 
@@ -127,6 +130,7 @@ final class LeaseSimulation {
     LeaseSimulation(long seed, Mutant mutant) {
         this.random = new Random(seed);
         this.mutant = mutant;
+        this.entriesPerRequest = seed % 2 == 0 ? 0.1 : 100;
         nodes.add(new SimulatedNode());
         nodes.add(new SimulatedNode());
     }
@@ -251,9 +255,9 @@ final class LeaseSimulation {
         client.safeUntilNanos = Math.max(client.safeUntilNanos, safeUntilNanos);
     }
 
-    /** Commits an entry. */
+    /** Commits a request. Its log index says nothing about the number of grants: see {@link #entriesPerRequest}. */
     private void append(long entryTerm, Request request) {
-        log.add(new CommittedEntry(entryTerm, request));
+        log.add(new CommittedEntry(1 + (long) (log.size() * entriesPerRequest), entryTerm, request));
     }
 
     private void step(SimulatedNode node) {
@@ -302,7 +306,7 @@ final class LeaseSimulation {
     private void apply(SimulatedNode node) {
         while (node.appliedEntries < log.size()) {
             CommittedEntry entry = log.get(node.appliedEntries++);
-            Applied applied = node.replica.apply(entry.term, entry.request);
+            Applied applied = node.replica.apply(entry.index, entry.term, entry.request);
             for (Applied.LeaseChange change : applied.leaseChanges()) {
                 observe(node, change);
             }
