@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  *   <li>durations, times of day, the remaining seconds of a lease, the place in the client's source that logs a
  *       warning;
  *   <li>the order of the members in a member list and in an initial cluster, which is that of their ids, of the answers
- *       to a health check of several endpoints, and of the keys of a lease, which etcd keeps in a Go map.
+ *       to a health check of several endpoints, and of the keys of a lease, which etcd keeps in a Go map;
+ *   <li>the order of etcdctl's consecutive log lines, which several goroutines write.
  * </ul>
  */
 final class TranscriptNormalizer {
@@ -38,6 +39,8 @@ final class TranscriptNormalizer {
     private static final Pattern HASH_FIELD = Pattern.compile("(\"hash\":|\"Hash\" : )([0-9]+)");
     private static final Pattern VERSION_FIELD = Pattern.compile("\"(version|Version)\"( ?: ?)\"[0-9.]+\"");
     private static final Pattern LOG_FIELD = Pattern.compile("\"(ts|caller|target|took|size)\":(\"[^\"]*\"|[0-9.]+)");
+
+    private static final Pattern LOG_LINES = Pattern.compile("(?m)(^\\{\"level\":.*\\n)+");
 
     /** endpoint, id, version, size, leader, learner, term, index, applied index, errors */
     private static final Pattern STATUS_LINE = Pattern.compile(
@@ -98,6 +101,7 @@ final class TranscriptNormalizer {
         result = LEASE_KEYS
                 .matcher(result)
                 .replaceAll(match -> Matcher.quoteReplacement(match.group(1) + sortWords(match.group(2)) + "]"));
+        result = LOG_LINES.matcher(result).replaceAll(match -> Matcher.quoteReplacement(sortLines(match.group())));
         return sortAnswers(result);
     }
 
@@ -120,9 +124,13 @@ final class TranscriptNormalizer {
         return Stream.of(words.split(separator, -1)).sorted().collect(Collectors.joining(separator));
     }
 
+    private static String sortLines(String text) {
+        return String.join("\n", text.lines().sorted().toList()) + "\n";
+    }
+
     private static String sortAnswers(String text) {
         if (text.startsWith("<member-") || text.startsWith("<client-")) {
-            return String.join("\n", text.lines().sorted().toList()) + "\n";
+            return sortLines(text);
         }
         Matcher matcher = SORTED_OBJECT.matcher(text);
         List<String> objects = new ArrayList<>();

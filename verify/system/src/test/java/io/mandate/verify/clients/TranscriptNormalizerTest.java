@@ -57,6 +57,15 @@ class TranscriptNormalizerTest {
     }
 
     @Test
+    void consecutiveLogLinesHaveNoOrder() {
+        String fetching = "{\"level\":\"info\",\"msg\":\"fetching snapshot\"}\n";
+        String failed = "{\"level\":\"warn\",\"msg\":\"failed to receive\"}\n";
+
+        assertThat(normalizer.normalize(failed + fetching + "Error: denied\n"))
+                .isEqualTo(fetching + failed + "Error: denied\n");
+    }
+
+    @Test
     void keysAndValuesStay() {
         String answer = "b/1\nx\n\nelection/none\nput took place\n";
         assertThat(normalizer.normalize(answer)).isEqualTo(answer);
