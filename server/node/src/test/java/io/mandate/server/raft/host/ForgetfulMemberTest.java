@@ -158,8 +158,10 @@ class ForgetfulMemberTest {
             logged.await("WARN disk-went-back", 1);
             cluster.start(leader, false);
 
+            // Only group 0 is sure to have a leader that hears of the recovery. Group 1 had no write after the image,
+            // so all voters may elect the member there, which also ends the recovery.
+            logged.await("WARN member-went-back group=0 member=" + older, 1);
             for (int group = 0; group < 2; group++) {
-                logged.await("WARN member-went-back group=" + group + " member=" + older, 1);
                 logged.await("INFO log-complete-again group=" + group, 1);
             }
             assertThat(cluster.host(older).repairs().count(Repairs.Kind.OLDER_DISK))
