@@ -180,20 +180,24 @@ class StoreViewsTest {
 
     @Test
     void aLeaderWhoseLastRenewalIsDatedLongAgoIsUnconfirmed() {
-        long lease = Survey.await(application.grant(1_000)).leaseId();
-        Survey.await(application.compareAndSet("shop/" + Long.toHexString(lease), 0, "ada", lease));
+        campaign("shop", "ada");
+        KeyLayout.Holder term = new KeyLayout.Holder("shop", Long.MAX_VALUE);
+        assertThat(isUnconfirmedOnANewConsole()).isFalse();
+        assertThat(Holders.stateOf(application, term)).isEqualTo(RunState.RUNNING);
 
-        eventually(
-                "a new console doubts the leader",
-                Duration.ofSeconds(15),
-                () -> {
-                    try (StoreConsole console = console(false)) {
-                        return look(console, ViewRequest.Section.ELECTIONS);
-                    }
-                },
-                view -> view.getElection().getUnconfirmed());
-        assertThat(Holders.stateOf(application, new KeyLayout.Holder("shop", Long.MAX_VALUE)))
-                .isEqualTo(RunState.UNCONFIRMED);
+        // The date is the last field of a lease's record, and 1 is a millisecond of 1970.
+        records.names().stream()
+                .filter(name -> name.startsWith("lease/"))
+                .forEach(name -> records.put(name, records.content(name).replaceFirst("\\d+ $", "1 ")));
+
+        assertThat(isUnconfirmedOnANewConsole()).isTrue();
+        assertThat(Holders.stateOf(application, term)).isEqualTo(RunState.UNCONFIRMED);
+    }
+
+    private boolean isUnconfirmedOnANewConsole() {
+        try (StoreConsole console = console(false)) {
+            return look(console, ViewRequest.Section.ELECTIONS).getElection().getUnconfirmed();
+        }
     }
 
     @Test
