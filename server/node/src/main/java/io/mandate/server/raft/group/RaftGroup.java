@@ -332,5 +332,6 @@ public final class RaftGroup {
         queue.stop();
         applier.stop();
         reads.stop();
+        snapshots.stop();
     }
 }

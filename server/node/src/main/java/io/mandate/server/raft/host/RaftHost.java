@@ -47,6 +47,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -78,7 +79,7 @@ public final class RaftHost implements AutoCloseable {
     /** How long a stop waits for the loop, which may be stuck. */
     private static final long LOOP_MILLIS_MAX = 1_000;
 
-    /** How long a stop waits for the last write of the log. */
+    /** How long a stop waits for the last write of the log or of a snapshot. */
     private static final long DISK_MILLIS_MAX = 2_000;
 
     private static final ThreadFactory CLOSERS = new DefaultThreadFactory("closing", true);
@@ -505,7 +506,8 @@ public final class RaftHost implements AutoCloseable {
         SegmentLog opened = log;
         HighWaterMarks stored = marks;
         Runnable release = () -> {
-            awaitWriter();
+            awaitLastTask(logWriter);
+            awaitLastTask(background);
             loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
             if (opened != null) {
                 opened.close();
@@ -526,11 +528,11 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    private void awaitWriter() {
+    private static void awaitLastTask(ThreadPoolExecutor writer) {
         try {
-            logWriter.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+            writer.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
         } catch (InterruptedException interrupted) {
-            throw new IllegalStateException("interrupted before the last write of the log", interrupted);
+            throw new IllegalStateException("interrupted before the last write to the data directory", interrupted);
         }
     }
 
@@ -542,6 +544,11 @@ public final class RaftHost implements AutoCloseable {
     /** The note of a group in the log of the started node. */
     synchronized byte[] note(int group) {
         return Objects.requireNonNull(log).note(group);
+    }
+
+    /** The thread that writes snapshots, and the small files beside them. */
+    Executor background() {
+        return background;
     }
 
     PeerDirectory peers() {

@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -191,6 +192,8 @@ public final class GroupSnapshots {
                     interval.saved(stored.bytes());
                     compact(core, index, dropsLog);
                 });
+            } catch (CancellationException stopping) {
+                // The log keeps everything for the next start.
             } catch (RuntimeException failed) {
                 // The log keeps everything, and the next snapshot may succeed.
                 LOG.error("snapshot-failed group={} cause={}", group, Quoted.of(failed));
@@ -201,6 +204,11 @@ public final class GroupSnapshots {
                 });
             }
         });
+    }
+
+    /** Cancels a save that is under way, because the data directory stays locked until the save has ended. */
+    public void stop() {
+        files.cancelWrites();
     }
 
     private void compact(RaftCore core, long snapshotIndex, boolean dropsLog) {

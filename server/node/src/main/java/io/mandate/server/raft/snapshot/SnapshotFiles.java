@@ -25,6 +25,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ public final class SnapshotFiles {
 
     /** The latest file that this process has loaded or written, and which must therefore exist; null if none. */
     private @Nullable Path current;
+
+    private volatile boolean cancelled;
 
     /** Creates the directory if it is missing. */
     SnapshotFiles(Path dataDirectory, SnapshotOwner owner) {
@@ -87,7 +90,11 @@ public final class SnapshotFiles {
 
     // Writing.
 
-    /** Writes the captured state while further entries are applied, and closes it. */
+    /**
+     * Writes the captured state while further entries are applied, and closes it.
+     *
+     * @throws CancellationException after {@link #cancelWrites}
+     */
     public StoredSnapshot write(KeyspaceSnapshot content, Snapshot snapshot) {
         long startNanos = System.nanoTime();
         try (content) {
@@ -98,6 +105,10 @@ public final class SnapshotFiles {
             EntryCodec.writeConfiguration(snapshot.configuration(), header);
             writer.append(header.flip());
             for (Optional<byte[]> next = content.nextChunk(); next.isPresent(); next = content.nextChunk()) {
+                if (cancelled) {
+                    delete(writer.file());
+                    throw new CancellationException("the node is stopping");
+                }
                 writer.append(ByteBuffer.wrap(next.get()));
             }
             content.close(); // the fsync needs no pin
@@ -111,6 +122,11 @@ public final class SnapshotFiles {
         } catch (IOException failed) {
             throw abandon(Origin.SAVED, failed);
         }
+    }
+
+    /** Makes {@link #write} give up at its next chunk, now and in later calls. Thread-safe. */
+    void cancelWrites() {
+        cancelled = true;
     }
 
     /** Begins a file. There is one unfinished file of each origin. */

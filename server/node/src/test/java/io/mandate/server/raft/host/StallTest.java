@@ -74,7 +74,7 @@ class StallTest {
 
             RaftReplica successor = successorOf(stalled, cluster);
             TestCluster.put(successor, "b", "2");
-            assertThat(stalled.stall()).contains(new Stall("log-writer", true));
+            eventually("its withdrawal", stalled::stall, Optional.of(new Stall("log-writer", true))::equals);
             assertFails(stalled.readBarrier(), Kind.LEADER_CHANGED);
             assertFails(successor.moveLeader(id(stalled)), Kind.BAD_TRANSFEREE);
 
@@ -132,7 +132,7 @@ class StallTest {
 
             assertFails(write(stalled), Kind.LEADER_CHANGED);
             TestCluster.put(successorOf(stalled, cluster), "b", "2");
-            assertThat(stalled.stall()).contains(new Stall("apply", true));
+            eventually("its withdrawal", stalled::stall, Optional.of(new Stall("apply", true))::equals);
 
             pinning.close();
             eventually("the end of the stall", () -> stalled.stall().isEmpty());
@@ -177,7 +177,7 @@ class StallTest {
             });
 
             successorOf(stalled, cluster);
-            assertThat(stalled.stall()).contains(new Stall("lease-keeper", true));
+            eventually("its withdrawal", stalled::stall, Optional.of(new Stall("lease-keeper", true))::equals);
         } finally {
             unblocked.complete(null);
         }
@@ -246,13 +246,37 @@ class StallTest {
 
             assertThatThrownBy(() -> cluster.start(1, false)).isInstanceOf(IdentityException.class);
             cluster.disk(1).resume();
-            eventually("the release of the directory", () -> starts(cluster));
+            eventually("the release of the directory", () -> opens(cluster));
+            cluster.start(1, false);
         }
     }
 
-    private static boolean starts(TestCluster cluster) {
-        try {
+    /** A successor would share the name of the unfinished snapshot with it. */
+    @Test
+    void aStoppedNodeKeepsItsDirectoryLockedUntilItsSnapshotThreadHasEndedAndSavesNoMore() {
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        try (TestCluster cluster = new TestCluster(directory, 1, 10).startAll()) {
+            cluster.host(1).background().execute(written::join);
+            for (int i = 0; i < 20; i++) {
+                cluster.put(0, "a", "v" + i);
+            }
+
+            cluster.stop(1);
+
+            assertThatThrownBy(() -> cluster.start(1, false)).isInstanceOf(IdentityException.class);
+            written.complete(null);
+            eventually("the release of the directory", () -> opens(cluster));
+            assertThat(directory.resolve("member-1/snapshots/0")).isEmptyDirectory();
             cluster.start(1, false);
+            assertThat(TestCluster.read(cluster.leader(), "a")).isEqualTo("v19");
+        } finally {
+            written.complete(null);
+        }
+    }
+
+    private static boolean opens(TestCluster cluster) {
+        try {
+            new RaftHost(cluster.options(1, false)).close();
             return true;
         } catch (IdentityException inUse) {
             return false;

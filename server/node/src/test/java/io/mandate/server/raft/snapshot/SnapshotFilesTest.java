@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,18 @@ class SnapshotFilesTest {
         Files.createFile(files.unfinished(Origin.RECEIVED));
         files.deleteUnfinished();
         assertThat(directory()).isEmptyDirectory();
+    }
+
+    @Test
+    void aCancelledWriteLeavesOnlyTheEarlierSnapshot() {
+        SnapshotFiles files = files();
+        StoredSnapshot earlier = write(files, 9);
+
+        files.cancelWrites();
+
+        assertThatThrownBy(() -> write(files, 20)).isInstanceOf(CancellationException.class);
+        assertThat(directory().toFile().listFiles())
+                .containsExactly(earlier.file().toFile());
     }
 
     @Test
