@@ -8,11 +8,14 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -155,18 +158,32 @@ class LockWaitTest {
     }
 
     @Test
-    void aThreadInterruptedBeforeTheRequestDoesNotHoldTheLock() throws Exception {
-        Thread.currentThread().interrupt();
-        assertThatThrownBy(lock::tryAcquire).isInstanceOf(InterruptedException.class);
-        awaitQueue(0);
+    void aThreadInterruptedBeforeTheCallDoesNotAskForTheLock() throws Exception {
+        Set<String> called = ConcurrentHashMap.newKeySet();
+        LeaseStore spied = (LeaseStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {LeaseStore.class}, (self, method, arguments) -> {
+                    called.add(method.getName());
+                    return method.invoke(store, arguments);
+                });
+        try (DistributedLock door = of(spied)) {
+            for (Callable<?> call :
+                    List.<Callable<?>>of(door::acquire, door::tryAcquire, () -> door.tryAcquire(Duration.ofDays(1)))) {
+                Thread.currentThread().interrupt();
+                assertThatThrownBy(call::call).isInstanceOf(InterruptedException.class);
+            }
+        }
+        assertThat(called).doesNotContain("grant", "compareAndSet");
     }
 
     @Test
     void closingTheLockFailsWaitingCalls() throws Exception {
         try (LockHandle held = other.acquire()) {
             for (Callable<?> call : List.<Callable<?>>of(lock::acquire, () -> lock.tryAcquire(Duration.ofDays(1)))) {
-                FutureTask<?> waiting = onAThread(call);
+                FutureTask<?> waiting = new FutureTask<>(call);
+                Thread thread = new Thread(waiting);
+                thread.start();
                 awaitQueue(2);
+                eventually("the call waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
                 lock.close();
                 assertThatThrownBy(waiting::get)
                         .hasCauseInstanceOf(CandidateClosedException.class)

@@ -135,16 +135,13 @@ public final class DistributedLock implements AutoCloseable {
         }
     }
 
-    /** Refuses what an acquisition from the store refuses too. */
+    /** Refuses a closed lock and an interrupted thread, and returns another handle to a reentrant lock's holder. */
     private Optional<LockHandle> acquireAgain() throws InterruptedException {
-        if (holdings == null) {
-            return Optional.empty();
-        }
         driver.requireOpen();
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        return holdings.again().map(LockHandle::new);
+        return holdings == null ? Optional.empty() : holdings.again().map(LockHandle::new);
     }
 
     /**
