@@ -92,7 +92,7 @@ public final class SharedEventLoop implements WorkerLoop, Watched, AutoCloseable
     public Registration register(Worker worker) {
         Registered registration = new Registered(worker);
         registrations.add(registration);
-        registration.wake();
+        LockSupport.unpark(thread);
         return registration;
     }
 
