@@ -23,7 +23,7 @@ abstract class LeaseConformance extends KeyConformance {
     }
 
     /** Fails if the store ended the lease too early; aborts the test if it was too slow itself. */
-    private static void judgeEnd(long sentNanos, long ttlMillis, String what) {
+    static void judgeEnd(long sentNanos, long ttlMillis, String what) {
         long passedMillis = millisSince(sentNanos);
         if (passedMillis < ttlMillis) {
             fail(what + " " + passedMillis + " ms after it was promised for " + ttlMillis + " ms");

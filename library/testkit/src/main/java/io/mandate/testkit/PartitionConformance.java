@@ -8,9 +8,9 @@ import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -84,16 +84,20 @@ abstract class PartitionConformance extends BatchConformance {
         dying.close();
         eventuallyOwned(Map.of(stays, PARTITIONS, dies, 0));
 
-        assertThat(stays.owned().keySet())
-                .containsExactlyElementsOf(
-                        IntStream.range(0, PARTITIONS).boxed().toList());
-        stays.owned().forEach((partition, token) -> {
-            eventually(
-                    "the work on partition " + partition + " has begun",
-                    () -> tokensOf(partition).contains(token));
-            List<Long> all = List.copyOf(tokensOf(partition));
-            assertThat(all).as("tokens of partition %d", partition).doesNotHaveDuplicates();
-            assertThat(token).as("the last of the tokens %s", all).isEqualTo(Collections.max(all));
+        // On a slow machine the member may lose its lease at any time, and take its partitions again.
+        List<Integer> all = IntStream.range(0, PARTITIONS).boxed().toList();
+        eventually("the last member works on each partition, with its largest token", () -> {
+            Map<Integer, Long> owned = stays.owned();
+            return List.copyOf(owned.keySet()).equals(all)
+                    && all.stream()
+                            .allMatch(partition -> tokensOf(partition).stream()
+                                    .max(Long::compare)
+                                    .equals(Optional.ofNullable(owned.get(partition))));
         });
+        for (int partition : all) {
+            assertThat(List.copyOf(tokensOf(partition)))
+                    .as("tokens of partition %d", partition)
+                    .doesNotHaveDuplicates();
+        }
     }
 }

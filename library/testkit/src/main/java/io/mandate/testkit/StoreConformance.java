@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.mandate.election.store.ConditionalDelete;
 import io.mandate.election.store.ConditionalPut;
 import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
@@ -146,10 +147,14 @@ public abstract class StoreConformance extends JobConformance implements Conform
     void aWatchNotifiesOfKeysDeletedWithTheirLease() {
         assumeWatches();
         long sentNanos = System.nanoTime();
-        createInTime("e/k", get(store.grant(ttlMillis())), sentNanos);
+        LeaseGrant grant = get(store.grant(ttlMillis()));
+        createInTime("e/k", grant, sentNanos);
         AtomicInteger calls = new AtomicInteger();
         try (Watch watch = watch("e/", calls)) {
             eventually("a notification at the start of the watch", () -> calls.get() > 0);
+            if (!isThere("e/k")) {
+                judgeEnd(sentNanos, grant.ttlMillis(), "the key was deleted");
+            }
             eventually("the key is deleted", () -> !isThere("e/k"));
             eventually("a notification of the deleted key", () -> calls.get() > 1);
             assertThat(watch).isNotNull();

@@ -8,8 +8,10 @@ import java.util.function.UnaryOperator;
 final class BreakableSuite extends StoreConformance {
     final InMemoryStore memory = SimulatedStore.inMemory();
     private final UnaryOperator<LeaseStore> breaking;
+    private final Duration patience;
 
-    BreakableSuite(UnaryOperator<LeaseStore> breaking) {
+    BreakableSuite(UnaryOperator<LeaseStore> breaking, Duration patience) {
+        this.patience = patience;
         this.breaking = breaking;
     }
 
@@ -22,9 +24,8 @@ final class BreakableSuite extends StoreConformance {
     @Override
     void measureLatency() {}
 
-    /** An in-memory store answers within microseconds, so a longer wait would not help. */
     @Override
     protected Duration patience() {
-        return Duration.ofSeconds(2);
+        return patience;
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.store.LeaseStore;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -171,10 +172,15 @@ class StoreConformanceTest {
     @Tag("slow")
     void everyPlantedFaultIsDetected(Conviction conviction) throws Exception {
         for (String check : conviction.checks) {
-            assertThat(run(check, conviction.breaking))
-                    .as(conviction + " by " + check)
-                    .isNotNull()
-                    .isNotInstanceOf(TestAbortedException.class);
+            // An in-memory store answers within microseconds, so a longer wait would not help.
+            Duration patience = Duration.ofSeconds(2);
+            Throwable failure = run(check, conviction.breaking, patience);
+            // A stall of this JVM hides that a lease has ended early.
+            int repeats = check.matches(".*(NotEarly|FullTimeToLive)") ? 4 : 0;
+            for (; repeats > 0 && (failure == null || failure instanceof TestAbortedException); repeats--) {
+                failure = run(check, conviction.breaking, patience);
+            }
+            assertThat(failure).as(conviction + " by " + check).isNotNull().isNotInstanceOf(TestAbortedException.class);
         }
     }
 
@@ -190,7 +196,9 @@ class StoreConformanceTest {
     void aCorrectStorePasses() throws Exception {
         for (String check : checks().keySet()) {
             if (!check.contains("Lease") && !NOT_CONVICTED.contains(check)) {
-                assertThat(run(check, right -> right)).as(check).isNull();
+                assertThat(run(check, right -> right, Eventually.LIMIT))
+                        .as(check)
+                        .isNull();
             }
         }
     }
@@ -200,8 +208,9 @@ class StoreConformanceTest {
     }
 
     /** The exception of a check; null if it passes. */
-    private static @Nullable Throwable run(String name, UnaryOperator<LeaseStore> breaking) throws Exception {
-        BreakableSuite suite = new BreakableSuite(breaking);
+    private static @Nullable Throwable run(String name, UnaryOperator<LeaseStore> breaking, Duration patience)
+            throws Exception {
+        BreakableSuite suite = new BreakableSuite(breaking, patience);
         InMemoryStore foreign = suite.memory.connect();
         suite.get(foreign.compareAndSet("of somebody else", 0, "v", 0));
         suite.connectTwice();
