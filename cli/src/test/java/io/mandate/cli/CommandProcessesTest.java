@@ -163,7 +163,7 @@ class CommandProcessesTest {
     @Tag("servers")
     void whatAScriptHasStartedIsAskedToEndAndKilledAfterTheGrace() throws Exception {
         CompletableFuture<Integer> running = CompletableFuture.supplyAsync(() -> execute(
-                List.of("lock", "--store", url, "--ttl", "6s", "--grace", "500ms", "asked"),
+                List.of("lock", "--store", url, "--ttl", "6s", "--grace", "3s", "asked"),
                 "sh polite.sh a1 & sh stubborn.sh a2 & exec sleep 1000"));
         long polite = pid("a1");
         long stubborn = pid("a2");

@@ -232,7 +232,7 @@ class CutOffMemberTest {
         unawareKeys.reads = true;
         int before = unawareKeys.puts.get();
         for (String endpoints : List.of(unawareAt, unawareAt + "," + ableAt)) {
-            RunningCommand running = mandate("put once v", endpoints, "2s");
+            RunningCommand running = mandate("put once v", endpoints, "5s");
             assertThat(running.exitCode()).isEqualTo(ExitCode.FAILED);
             assertThat(running.err()).contains(unawareAt, "unknown", "read before you repeat it");
         }

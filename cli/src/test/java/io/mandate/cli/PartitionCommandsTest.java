@@ -87,6 +87,13 @@ class PartitionCommandsTest {
         try (PartitionMembership ada = join("shown", "ada");
                 PartitionMembership bob = join("shown", "bob")) {
             await("shown", PartitionCommandsTest::settledWithEqualShares);
+            eventually(
+                    "the terms have begun",
+                    () -> ada.owned().size() == 3 && bob.owned().size() == 3);
+            eventually(
+                    "the terms are recorded",
+                    () -> PartitionedWorkload.admin(store, "shown").detailedState().get().partitions().stream()
+                            .allMatch(partition -> partition.since().isPresent()));
             Outcome shown = mandate("partitions", "shown");
             assertThat(shown.exitCode()).isZero();
             assertThat(shown.out().get(0)).startsWith("MEMBER");
@@ -158,6 +165,7 @@ class PartitionCommandsTest {
         assertThat(mandate("drain", "ada", "--of", "never").exitCode()).isEqualTo(ExitCode.NO);
         try (PartitionMembership ada = join("known", "ada")) {
             await("known", PartitionCommandsTest::settled);
+            eventually("the terms have begun", () -> ada.owned().size() == PARTITIONS);
             Outcome member = mandate("drain", "eve", "--of", "known");
             assertThat(member.exitCode()).isEqualTo(ExitCode.NO);
             assertThat(member.err()).contains("no member eve: it has ada");

@@ -135,11 +135,12 @@ class WatchdogScriptTest {
     @Test
     void whoIsFoundWhenTheTimeIsOverIsAskedBeforeItIsKilled() throws Exception {
         String run = UUID.randomUUID().toString();
-        ProcessBuilder found = new ProcessBuilder("sh", "-c", "trap '' TERM; while :; do sleep 0.05; done");
+        ProcessBuilder found = new ProcessBuilder("sh", "-c", "trap '' TERM; echo $$; while :; do sleep 0.05; done");
         found.environment().put(CommandProcesses.RUN, run);
         Path signals = directory.resolve("signals");
         Process process = found.start();
         try {
+            assertThat(printed(process)).as("printed once it ignores SIGTERM").isEqualTo(process.pid());
             // No time at all: as if a busy machine had needed all of it to find the process.
             Process watchdog = new ProcessBuilder(
                             "sh",

@@ -68,7 +68,7 @@ class ElectionRuntimeTest {
         member.joined().join();
         router.ready().join();
         leads.await();
-        assertThat(threadsOfTheLibrary()).hasSizeGreaterThan(before.size());
+        assertThat(threadsOfTheLibrary()).anyMatch(thread -> !before.contains(thread));
 
         runtime.close();
 

@@ -1,5 +1,6 @@
 package io.mandate.verify.clients;
 
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -210,9 +212,12 @@ class ConsoleTest {
             members.get(4).drain();
 
             browser.await("#owner-rows", String.format(Locale.ENGLISH, "( host-. %,d){4}", count / 4));
-            String owner = members.stream()
-                    .filter(member -> member.owned().containsKey(count - 2))
-                    .findAny()
+            String owner = eventually(
+                            "the owner's term has begun",
+                            () -> members.stream()
+                                    .filter(member -> member.owned().containsKey(count - 2))
+                                    .findAny(),
+                            Optional::isPresent)
                     .orElseThrow()
                     .member();
             browser.find("#map").sendKeys(Keys.END, Keys.ARROW_LEFT);

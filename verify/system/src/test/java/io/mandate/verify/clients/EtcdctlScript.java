@@ -181,9 +181,9 @@ final class EtcdctlScript {
         watchUntil("END", "watch", "w/", "--prefix", "--rev", "2");
         watchUntil("END", "watch", "w/", "--prefix", "--rev", "2", "--prev-kv");
         watchUntil("RU5E", "watch", "w/", "--prefix", "--rev", "2", "--prev-kv", "-w", "json");
-        watchUntil("END", "watch", "w/", "--prefix", "--rev", "2", "-w", "fields");
+        watchUntil("\"END\"\n\"Lease\" : 0\n", "watch", "w/", "--prefix", "--rev", "2", "-w", "fields");
         watchUntil("END", "watch", "w/", "w0", "--rev", "2");
-        watchUntil("DELETE\nw/1", "watch", "w/1", "--rev", "2");
+        watchUntil("DELETE\nw/1\n\n", "watch", "w/1", "--rev", "2");
         watchUntil("\"PUT\"", "watch", "w/end", "--rev", "2", "--", "sh", "-c", "echo $ETCD_WATCH_EVENT_TYPE");
         run("del", "w/", "--prefix");
     }

@@ -77,7 +77,9 @@ class EtcdctlTranscriptTest {
     }
 
     private Transcript play(ExternalTool tool, Path etcdctl, ServerBinary server, String name) {
-        try (ProcessCluster cluster = ProcessCluster.of(server, 3, directory).start()) {
+        // An election that a stall causes in one cluster would make the transcripts differ.
+        try (ProcessCluster cluster = ProcessCluster.of(server, 3, directory, "--election-timeout=3000")
+                .start()) {
             Transcript transcript = EtcdctlScript.play(etcdctl, cluster);
             Path folder = Files.createDirectories(Path.of("target", "etcdctl-transcripts"));
             String file = tool.name().toLowerCase(Locale.ROOT).replace('_', '-') + "-at-" + name + ".txt";

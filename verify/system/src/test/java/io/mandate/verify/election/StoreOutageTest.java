@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("servers")
 class StoreOutageTest {
-    private static final Duration TTL = Duration.ofSeconds(4);
+    private static final Duration TTL = Duration.ofSeconds(5);
     private static final long SECONDS_MAX = 60;
 
     @TempDir

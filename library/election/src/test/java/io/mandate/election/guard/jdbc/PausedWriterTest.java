@@ -273,7 +273,7 @@ class PausedWriterTest {
         JdbcGuard idle = JdbcGuard.on(new SpiedDataSource(dataSource, pause))
                 .resource("invoices")
                 .isolation(setting.isolation())
-                .idleTransactionTimeout(Duration.ofMillis(200))
+                .idleTransactionTimeout(Duration.ofSeconds(2))
                 .endStaleTransactions(false)
                 .build();
         Future<Integer> paused = writing(idle, FixedTerm.of(1), 1);

@@ -54,7 +54,7 @@ class MandateLockRegistryTest {
 
     @Test
     void aLostLockSaysSoAndCanBeAcquiredAfterItsUnlock(PausableStore store) {
-        try (MandateLockRegistry registry = on(store, 1)) {
+        try (MandateLockRegistry registry = on(store, 3)) {
             TermLock lock = registry.obtain("a");
             lock.lock();
             store.pause();

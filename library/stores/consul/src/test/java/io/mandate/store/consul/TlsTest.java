@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Tag;
@@ -78,7 +79,7 @@ class TlsTest {
 
     @Test
     void anAgentIsTrustedByTheAuthorityOfItsCluster() throws Exception {
-        ConsulOptions options = ConsulOptions.of(agent);
+        ConsulOptions options = ConsulOptions.of(agent).withTimeout(Duration.ofSeconds(20));
         try (LeaseStore store =
                         ConsulStore.connect(options.withTls(trusting(directory.resolve("consul-agent-ca.pem"))));
                 LeaseStore distrustful = ConsulStore.connect(options)) {

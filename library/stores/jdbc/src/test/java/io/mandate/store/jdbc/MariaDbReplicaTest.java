@@ -112,7 +112,10 @@ class MariaDbReplicaTest {
                         () -> Server.text(primary, "SELECT content FROM phantom WHERE name = 'keys/1'")
                                 .equals("waits"));
 
-                return assertThat(Answers.failureOf(reader.read("keys/1"))).contains("has not answered");
+                return eventually(
+                        "a read waits, and not only its login",
+                        () -> Answers.failureOf(reader.read("keys/1")),
+                        failure -> failure.contains("has not answered"));
             });
 
             assertThat(Answers.get(writer.read("keys/1")).content()).isEqualTo("waits");

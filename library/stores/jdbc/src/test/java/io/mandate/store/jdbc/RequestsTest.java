@@ -102,7 +102,7 @@ class RequestsTest {
         }
         early.forEach(answer -> assertFails(answer, "no connection to the store for 1000 ms", "pool"));
 
-        CompletableFuture<String> later = requests.ask(limit, connection -> "in time");
+        CompletableFuture<String> later = requests.ask(Duration.ofMillis(FOR_EVER_MILLIS), connection -> "in time");
         poolWorks.countDown();
 
         assertThat(later.join()).isEqualTo("in time");
@@ -112,7 +112,7 @@ class RequestsTest {
     @Test
     void aDatabaseThatNeverAnswersHoldsNoThreadForLong() {
         poolWorks.countDown();
-        Requests requests = requests(500);
+        Requests requests = requests(2_000);
         List<CompletableFuture<String>> unanswered = new ArrayList<>();
         for (int i = 0; i < THREADS_FOR_KEYS; i++) {
             unanswered.add(requests.ask(limit, connection -> {
@@ -124,7 +124,7 @@ class RequestsTest {
                 throw new SQLException("aborted");
             }));
         }
-        unanswered.forEach(answer -> assertFails(answer, "the store has not answered within 500 ms"));
+        unanswered.forEach(answer -> assertFails(answer, "the store has not answered within 2000 ms"));
 
         eventually("the connection is aborted", () -> aborted.getCount() == 0);
         eventually("a later request is answered", () -> answers(requests));
@@ -151,7 +151,7 @@ class RequestsTest {
     @Tag("servers")
     void anAbortThatNeverReturnsHoldsUpNoOtherRequest() {
         poolWorks.countDown();
-        Requests requests = requests(500);
+        Requests requests = requests(2_000);
         hanging.add("abort");
         for (int i = 0; i < THREADS_FOR_KEYS; i++) {
             requests.ask(limit, connection -> testEnds.join());

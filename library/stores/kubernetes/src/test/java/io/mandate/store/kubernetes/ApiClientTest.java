@@ -164,13 +164,17 @@ class ApiClientTest {
     @Test
     void aRequestWithoutAnAnswerFailsInTimeAndIsNotRepeated() {
         server.become((request, exchange) -> {});
+        AtomicInteger sent = new AtomicInteger();
         try (ApiClient client = client(SHORT, () -> "")) {
-            assertThatThrownBy(client.send(false, "PUT", "/", "{}")::join)
-                    .hasCauseInstanceOf(StoreException.class)
-                    .hasMessageContaining(client.name())
-                    .hasMessageContaining("300 ms");
+            // In a cold JVM, the time can be over before the request is sent.
+            eventually("a request has arrived", () -> {
+                assertThatThrownBy(client.send(false, "PUT", "/" + sent.incrementAndGet(), "{}")::join)
+                        .hasCauseInstanceOf(StoreException.class)
+                        .hasMessageContainingAll(client.name(), "300 ms");
+                return !server.requests().isEmpty();
+            });
         }
-        assertThat(server.requests()).hasSize(1);
+        assertThat(server.requests()).map(ScriptedServer.Request::path).doesNotHaveDuplicates();
     }
 
     /** The time limit of Java's own client ends with the head. */

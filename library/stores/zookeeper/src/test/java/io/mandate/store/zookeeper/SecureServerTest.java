@@ -11,6 +11,7 @@ import io.mandate.testkit.StoreProcess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,7 @@ class SecureServerTest {
         try (LeaseStore store = ZooKeeperStore.connect(
                         withCertificate().withRoot("/tls").withCreatorOnly());
                 LeaseStore plain = ZooKeeperStore.connect(
-                        ZooKeeperOptions.of(server.addresses()).withRoot("/tls"))) {
+                        ZooKeeperOptions.of(server.addresses()).withRoot("/tls").withTimeout(Duration.ofSeconds(20)))) {
             Answers.await(() -> store.compareAndSet("k", 0, "v", 0));
 
             assertThat(Answers.await(() -> store.read("k"))).isPresent();
@@ -157,8 +158,9 @@ class SecureServerTest {
     @Test
     void recordsBelongToTheSaslUserThatCreatedThem() {
         try (LeaseStore store = ZooKeeperStore.connect(withSasl(PASSWORD));
-                LeaseStore plain = ZooKeeperStore.connect(
-                        ZooKeeperOptions.of(server.addresses()).withRoot("/sasl"))) {
+                LeaseStore plain = ZooKeeperStore.connect(ZooKeeperOptions.of(server.addresses())
+                        .withRoot("/sasl")
+                        .withTimeout(Duration.ofSeconds(20)))) {
             Answers.await(() -> store.compareAndSet("k", 0, "v", 0));
 
             assertThatThrownBy(() -> plain.read("k").toCompletableFuture().join())
@@ -169,7 +171,7 @@ class SecureServerTest {
 
     @Test
     void aRefusedLoginIsTold() {
-        try (LeaseStore store = ZooKeeperStore.connect(withSasl("wrong"))) {
+        try (LeaseStore store = ZooKeeperStore.connect(withSasl("wrong").withTimeout(Duration.ofSeconds(20)))) {
             assertThatThrownBy(() -> store.read("k").toCompletableFuture().join())
                     .hasCauseInstanceOf(StoreException.class)
                     .hasMessageContaining("login");

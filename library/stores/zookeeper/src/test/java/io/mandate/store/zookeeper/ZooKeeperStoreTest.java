@@ -48,7 +48,10 @@ class ZooKeeperStoreTest {
     private static final Ensemble SERVER = Ensemble.start(
             1, List.of(), List.of("-Djute.maxbuffer=" + PACKET_BYTES_MAX, "-Dzookeeper.enforceQuota=true"));
 
-    private static final ZooKeeperOptions OPTIONS = ZooKeeperOptions.of(SERVER.addresses());
+    private static final ZooKeeperOptions DEFAULTS = ZooKeeperOptions.of(SERVER.addresses());
+
+    /** The first request also connects, which can take longer than the default timeout in a cold JVM. */
+    private static final ZooKeeperOptions OPTIONS = DEFAULTS.withTimeout(Duration.ofSeconds(20));
 
     private static <A> A get(CompletionStage<A> answer) {
         return answer.toCompletableFuture().join();
@@ -75,7 +78,7 @@ class ZooKeeperStoreTest {
     @Tag("servers")
     void aStoreOpensWithoutAServerAndOutlivesRestarts() throws Exception {
         SERVER.server(0).kill();
-        try (LeaseStore store = ZooKeeperStore.connect(OPTIONS)) {
+        try (LeaseStore store = ZooKeeperStore.connect(DEFAULTS)) {
             assertFailure(store.read("k"))
                     .hasMessageContainingAll(SERVER.addresses(), "has accepted a connection within 1000 ms");
             SERVER.restart(0);
@@ -202,7 +205,7 @@ class ZooKeeperStoreTest {
     @Tag("servers")
     void aTermOutlivesItsPassword(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("digests"), "app:first\n");
-        ZooKeeperOptions options = OPTIONS.withRoot("/rotation");
+        ZooKeeperOptions options = DEFAULTS.withRoot("/rotation");
         ZooKeeper administrator = administrator();
         ZooKeeperRecords records = new ZooKeeperRecords(options.withDigestFile(file));
         try (LeaseStore store = new EmulatedLeases(records);
@@ -243,7 +246,8 @@ class ZooKeeperStoreTest {
     @Test
     void aFileOfDigestsThatIsMissingIsNamedUntilItIsThere(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("digests");
-        try (LeaseStore store = ZooKeeperStore.connect(OPTIONS.withRoot("/late").withDigestFile(file))) {
+        try (LeaseStore store =
+                ZooKeeperStore.connect(DEFAULTS.withRoot("/late").withDigestFile(file))) {
             assertFailure(store.read("k")).hasMessageContainingAll(file + " cannot be read", "user:password");
             Files.writeString(file, "app:secret");
 

@@ -55,7 +55,14 @@ class AppliedIndexTest {
             }
             long leader = TestCluster.id(cluster.leader());
             long applied = cluster.get(leader).status().appliedIndex();
-            eventually("the log to end with a snapshot", () -> snapshotIndex(cluster, leader) >= applied - 50);
+            eventually("the log to end with a snapshot", () -> {
+                boolean saved = snapshotIndex(cluster, leader) >= applied - 50;
+                if (!saved) {
+                    // A snapshot that falls due during another one waits for the next entry.
+                    cluster.put(0, "k", "v199");
+                }
+                return saved;
+            });
             cluster.start(lagging, false);
             assertThat(TestCluster.read(cluster.get(lagging), "k")).isEqualTo("v199");
             eventually("its index", () -> cluster.get(lagging).status().appliedIndex() >= applied);

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,11 +48,12 @@ class ForgetfulMemberTest {
         return directory.resolve("member-" + member);
     }
 
+    /** Leaves out temporary files, which other threads than the loop may rename at any time. */
     private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
-            }
+        Files.copy(from, to);
+        String[] names = from.toFile().list((parent, name) -> !name.endsWith(".tmp"));
+        for (String name : names == null ? new String[0] : names) {
+            copy(from.resolve(name), to.resolve(name));
         }
     }
 

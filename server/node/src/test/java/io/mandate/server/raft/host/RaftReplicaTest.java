@@ -153,7 +153,8 @@ class RaftReplicaTest {
             Path snapshots = directory.resolve("member-1/snapshots/0");
             eventually("a snapshot after several others, which the log does not reach back to", () -> {
                 cluster.put(0, "a", "1");
-                return namesIn(snapshots).stream().anyMatch(name -> name.matches("0+[4-9a-f][0-9a-f]"));
+                return namesIn(snapshots).stream()
+                        .anyMatch(name -> name.matches("[0-9a-f]{16}") && Long.parseLong(name, 16) >= 0x40);
             });
             cluster.stop(1);
             for (String name : namesIn(snapshots)) {
