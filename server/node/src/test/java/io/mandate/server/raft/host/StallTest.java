@@ -18,6 +18,7 @@ import io.mandate.server.loop.WorkerLoop;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.ReplicationException;
 import io.mandate.server.raft.ReplicationException.Kind;
 import io.mandate.server.raft.group.RaftReplica;
@@ -88,14 +89,30 @@ class StallTest {
     }
 
     @Test
-    void aLeaderWhoseLoopStoodStillCountsLateHeartbeats() {
+    void aLeaderWhoseLoopStandsStillIsReplaced() {
         try (TestCluster cluster = cluster(3)) {
             RaftReplica stalled = cluster.leader();
-            TransportMeters meters = cluster.host(id(stalled)).transportMeters();
             CompletableFuture<Void> resumed = cluster.pause(id(stalled));
+            try {
+                TestCluster.put(successorOf(stalled, cluster), "b", "2");
+            } finally {
+                resumed.complete(null);
+            }
+            assertThat(TestCluster.readWhileLeadersMove(stalled, "b")).isEqualTo("2");
+        }
+    }
+
+    /** The other member is a learner, because a leader that loses its majority may step down before it sends any. */
+    @Test
+    void aLeaderWhoseLoopStoodStillCountsLateHeartbeats() {
+        try (TestCluster cluster = cluster(1)) {
+            TestCluster.get(cluster.host(1).members().change(MemberRequest.add(cluster.prepare(2), true)));
+            TransportMeters meters = cluster.host(1).transportMeters();
+            eventually("the learner as a peer", () -> !meters.peers().isEmpty());
+            CompletableFuture<Void> resumed = cluster.pause(1);
             long before = meters.lateHeartbeats();
             try {
-                successorOf(stalled, cluster);
+                eventually("a stall", cluster.get(1)::stall, Optional.of(new Stall("node-loop", true))::equals);
             } finally {
                 resumed.complete(null);
             }
