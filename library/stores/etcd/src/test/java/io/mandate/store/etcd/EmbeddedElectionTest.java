@@ -1,5 +1,6 @@
 package io.mandate.store.etcd;
 
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -101,7 +102,12 @@ class EmbeddedElectionTest {
             assertThat(next.term().token()).isGreaterThan(leading.term().token());
             next.close();
         }
-        List<TermRecord> terms = soon(StoredElections.history(here, name).toCompletableFuture());
+        // Closing waits only a second for the history, and a slow disk can take longer.
+        List<TermRecord> terms = eventually(
+                "the ends of both terms",
+                () -> soon(StoredElections.history(here, name).toCompletableFuture()),
+                written ->
+                        written.stream().filter(term -> term.why().isPresent()).count() == 2);
         assertThat(terms).extracting(TermRecord::candidate).containsExactly("second", "first");
         assertThat(terms).extracting(TermRecord::why).containsOnly(Optional.of(TermEnd.RESIGNED));
     }
