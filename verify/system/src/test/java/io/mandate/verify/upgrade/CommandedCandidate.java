@@ -7,10 +7,12 @@ import io.mandate.election.Schedule;
 import io.mandate.election.Term;
 import io.mandate.election.TermRecord;
 import io.mandate.election.guard.Guard;
+import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.file.FileGuard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Stores;
 import io.mandate.store.etcd.EtcdStore;
 import io.mandate.store.etcd.StoreGuard;
@@ -37,6 +39,7 @@ public final class CommandedCandidate {
     static final String ANSWER = "answer ";
 
     private static final Duration TTL = Duration.ofSeconds(5);
+    private static final int ATTEMPTS_MAX = 3;
 
     private final String name;
     private final Election election;
@@ -126,9 +129,20 @@ public final class CommandedCandidate {
 
     /** An operation returns the name of the candidate that has run it. */
     private List<String> once(String operationId, Term term) {
-        return guards.stream()
-                .map(guard -> guard.once(term, operationId, this::operate))
-                .toList();
+        return guards.stream().map(guard -> once(guard, operationId, term)).toList();
+    }
+
+    /** Repeats an operation that the store has not answered: 0.0.2 waits for only a second, also on a busy machine. */
+    private String once(Guard<?> guard, String operationId, Term term) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return guard.once(term, operationId, this::operate);
+            } catch (GuardException failed) {
+                if (attempt == ATTEMPTS_MAX || !(failed.getCause() instanceof StoreException)) {
+                    throw failed;
+                }
+            }
+        }
     }
 
     private String operate(Object resource) throws SQLException {
