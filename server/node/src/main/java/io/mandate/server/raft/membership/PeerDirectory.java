@@ -59,9 +59,6 @@ public final class PeerDirectory {
     /** Whether the groups are restored from the disk: their members are not known before. */
     private boolean started;
 
-    /** The replaced members that have connected again, by their peer URLs, until their successors do. */
-    private final Map<String, Long> returned = new HashMap<>();
-
     private String checkedUrl = "";
 
     public PeerDirectory(ReplicaOptions options, PeerNetwork network, LoopTasks loop, List<RaftGroup> groups) {
@@ -125,10 +122,7 @@ public final class PeerDirectory {
             if (!peerUrl.equals(connectable.get(id))) {
                 reported.put(id, peerUrl);
             }
-            loop.execute(() -> {
-                returned.put(peerUrl, id);
-                connect();
-            });
+            loop.execute(this::connect);
         }
     }
 
@@ -146,41 +140,19 @@ public final class PeerDirectory {
         if (!started) {
             return;
         }
-        // Before a leader has added this node, it answers every node that connects to it.
+        // Members from before this node was added are older than those that it has begun with. Until its log has later
+        // ones, it answers every node that connects to it.
         groups.stream()
                 .map(group -> Members.of(group.core().configuration()))
                 .max(Comparator.comparing(Members::version))
-                .filter(latest -> latest.version() > 0)
+                .filter(latest -> latest.contains(self) || latest.removed().contains(self))
                 .ifPresent(this::know);
         Map<Long, String> urls = new HashMap<>(connectable);
         reported.keySet().removeIf(member -> !urls.containsKey(member) && !mayBeNew());
         reported.forEach(urls::putIfAbsent);
-        if (urls.remove(self) == null) {
-            // These members are from before this node has joined, so its own URL is that of its predecessor.
-            String ownUrl = options.peerUrl(options.ownAddress());
-            urls.values().removeIf(url -> Members.isSameUrl(url, ownUrl));
-        }
-        keepOneAtEachUrl(urls);
+        urls.remove(self);
         network.changeMembers(urls.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, member -> addresses(member.getKey(), member.getValue()))));
-    }
-
-    /**
-     * A replaced member has the URL of its successor until it has left the groups, and the node there would take a
-     * second connection from this one for a clone's. That node is the successor, unless the old one has shown that it
-     * has its volume again. The groups may still need its vote then.
-     */
-    private void keepOneAtEachUrl(Map<Long, String> urls) {
-        Members decided = members();
-        returned.values()
-                .removeIf(id -> !urls.containsKey(id) || !decided.removed().contains(id));
-        for (long replaced : List.copyOf(urls.keySet())) {
-            String url = urls.get(replaced);
-            if (url != null && decided.removed().contains(replaced)) {
-                boolean isBack = network.isConnected(replaced) || returned.containsValue(replaced);
-                decided.at(url).ifPresent(successor -> urls.remove(isBack ? successor.id() : replaced));
-            }
-        }
     }
 
     private void know(Members latest) {

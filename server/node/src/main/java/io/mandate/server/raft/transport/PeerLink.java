@@ -21,6 +21,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.Future;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +79,7 @@ final class PeerLink {
     private record Call(CompletableFuture<byte[]> response, Future<?> timeout) {}
 
     private final PeerEndpoint endpoint;
+    private final Collection<PeerLink> links;
     private final long member;
     private final TransportMeters.Peer meters;
 
@@ -91,6 +93,8 @@ final class PeerLink {
     /** The latest connection, established or not. */
     private @Nullable Channel latestChannel;
 
+    private String latestHostAndPort = "";
+
     private volatile @Nullable PeerVersions versions;
     private volatile boolean closed;
     private int failures;
@@ -98,8 +102,10 @@ final class PeerLink {
     /** The member and its latest address, for the log. */
     private volatile String peer;
 
-    PeerLink(PeerEndpoint endpoint, long member, List<InetSocketAddress> addresses) {
+    /** @param links all links of this node */
+    PeerLink(PeerEndpoint endpoint, Collection<PeerLink> links, long member, List<InetSocketAddress> addresses) {
         this.endpoint = endpoint;
+        this.links = links;
         this.member = member;
         this.meters = endpoint.meters().add(member);
         this.addresses = addresses;
@@ -112,7 +118,18 @@ final class PeerLink {
     }
 
     private String name(InetSocketAddress address) {
-        return Long.toHexString(member) + "@" + address.getHostString() + ":" + address.getPort();
+        return Long.toHexString(member) + "@" + hostAndPort(address);
+    }
+
+    /** Not the IP address: a proxy may tell several members apart by their names. */
+    private static String hostAndPort(InetSocketAddress address) {
+        return address.getHostString() + ":" + address.getPort();
+    }
+
+    private boolean isOpenTo(InetSocketAddress address) {
+        return latestChannel != null
+                && latestChannel.isOpen()
+                && latestHostAndPort.equalsIgnoreCase(hostAndPort(address));
     }
 
     boolean isConnected() {
@@ -148,6 +165,12 @@ final class PeerLink {
             connectLater(backoffMillis());
             return;
         }
+        if (links.stream().anyMatch(link -> link.isOpenTo(address))) {
+            // A replaced member has its successor's address. Either may be there, and would take a second connection
+            // from this node for a clone's.
+            connectLater(backoffMillis());
+            return;
+        }
         ChannelFuture connection = new Bootstrap()
                 .group(endpoint.eventLoop())
                 .channel(NioSocketChannel.class)
@@ -169,6 +192,7 @@ final class PeerLink {
                 })
                 .connect(address);
         latestChannel = connection.channel();
+        latestHostAndPort = hostAndPort(address);
         connection.addListener(result -> {
             if (!result.isSuccess()) {
                 boolean portClosed = result.cause() instanceof ConnectException

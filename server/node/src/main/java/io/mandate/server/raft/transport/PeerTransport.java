@@ -80,7 +80,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     }
 
     private PeerLink addLink(long member, List<InetSocketAddress> addresses) {
-        PeerLink link = new PeerLink(endpoint, member, addresses);
+        PeerLink link = new PeerLink(endpoint, links.values(), member, addresses);
         links.put(member, link);
         return link;
     }

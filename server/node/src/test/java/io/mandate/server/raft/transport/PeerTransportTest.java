@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -161,6 +162,37 @@ class PeerTransportTest {
 
         transports.close(original);
         expect(ofClone, "connected");
+    }
+
+    /** A replaced member has the URL of its successor until it has left the groups, or for a node that is behind. */
+    @Test
+    @Timeout(120)
+    void aNodeThatKnowsTwoMembersAtOneAddressIsNotTakenForAClone() throws Exception {
+        int port = FreePorts.one();
+        PeerTransport successor = transport(CLUSTER, port);
+        long replaced = 1;
+        Semaphore attempts = new Semaphore(0);
+        PeerTransport node = transports.create(
+                hello(PeerVersions.SUPPORTED, CLUSTER, 7),
+                new OneCluster(CLUSTER),
+                Map.of(replaced, port, (long) port, port),
+                address -> {
+                    attempts.release();
+                    return address;
+                });
+        BlockingQueue<String> events = events(node);
+        try (LoggedLines logged = LoggedLines.of(PeerPort.class)) {
+            node.connect();
+            expect(events, "connected");
+            attempts.drainPermits();
+            attempts.acquire(2);
+            assertThat(logged.all()).isEmpty();
+        }
+
+        transports.close(successor);
+        transports.listening(hello(PeerVersions.SUPPORTED, CLUSTER, (int) replaced), new OneCluster(CLUSTER), port);
+        expect(events, "connected");
+        assertThat(node.isConnected(replaced)).isTrue();
     }
 
     @Test

@@ -87,6 +87,9 @@ final class Environment {
     /** The value of {@code --give-up-members} for each node that starts. */
     final Set<Long> givenUp = new HashSet<>();
 
+    /** The members whose removal or replacement was asked for. */
+    final Set<Long> askedToLeave = new HashSet<>();
+
     private final Set<Direction> cuts = new HashSet<>();
     private Conditions conditions;
     private boolean faulty = true;

@@ -188,6 +188,14 @@ final class MemberChanges {
     }
 
     private void ask(Machine through, MemberRequest request, Consumer<Members> decided) {
+        if (request.kind() == Kind.REMOVE) {
+            environment.askedToLeave.add(request.id());
+        } else if (request.kind() == Kind.JOIN) {
+            environment.machines().stream()
+                    .filter(machine ->
+                            machine.id() != request.id() && machine.peerUrl().equals(request.peerUrl()))
+                    .forEach(replaced -> environment.askedToLeave.add(replaced.id()));
+        }
         through.call(
                 0,
                 at -> at.process().driver().members().change(request).whenComplete((members, failure) -> {

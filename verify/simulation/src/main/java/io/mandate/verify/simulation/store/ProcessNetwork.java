@@ -149,6 +149,7 @@ final class ProcessNetwork implements PeerNetwork {
     public void changeMembers(Map<Long, List<InetSocketAddress>> others) {
         for (long member : List.copyOf(links.keySet())) {
             if (!others.containsKey(member)) {
+                requireLeaving(member);
                 lose(Objects.requireNonNull(links.remove(member)));
             }
         }
@@ -162,6 +163,14 @@ final class ProcessNetwork implements PeerNetwork {
             if (links.putIfAbsent(member, new Link()) == null) {
                 connectIn(0, member);
             }
+        }
+    }
+
+    /** A node keeps the members that it has begun with, also while it catches up on a log that names earlier ones. */
+    private void requireLeaving(long dropped) {
+        if (machine.options().peers().containsKey(dropped) && !environment.askedToLeave.contains(dropped)) {
+            environment.timeline.violated(
+                    "No Member Dropped", "node " + machine.id() + " gives up its connection to member " + dropped);
         }
     }
 

@@ -93,6 +93,12 @@ class StoreSimulationTest {
                 .isTrue();
     }
 
+    /** The second of two new members first receives entries in which the first is no member yet. */
+    @Test
+    void aNewMemberKeepsItsConnectionsWhileItCatchesUp() {
+        assertThat(run(165).faults()).containsEntry(Fault.REPLACED_DISKS, 2L);
+    }
+
     private static void sayProgress(long done, long seeds) {
         if (done % SEEDS_PER_LINE == 0) {
             System.out.printf("%,d of %,d seeds%n", done, seeds);
