@@ -24,6 +24,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -106,9 +107,19 @@ final class Cluster implements AutoCloseable {
                 .collect(toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
+    /** Waits for the topic if need be: the controller confirms a new one before the brokers learn of it. */
     TopicPartitionInfo partitionOf(String topic) {
-        var topics = await(admin.describeTopics(List.of(topic)).allTopicNames());
-        return Objects.requireNonNull(topics.get(topic)).partitions().get(0);
+        return eventually(topic + " is known", () -> partitionsOf(topic), known -> !known.isEmpty())
+                .get(0);
+    }
+
+    private List<TopicPartitionInfo> partitionsOf(String topic) {
+        try {
+            var topics = await(admin.describeTopics(List.of(topic)).allTopicNames());
+            return Objects.requireNonNull(topics.get(topic)).partitions();
+        } catch (UnknownTopicOrPartitionException notYet) {
+            return List.of();
+        }
     }
 
     /** A producer that has just taken this id. */
