@@ -4,6 +4,7 @@ import static io.mandate.testkit.Eventually.eventually;
 
 import io.mandate.election.store.records.CasStore;
 import io.mandate.fixtures.Dynalite;
+import io.mandate.store.aws.AwsClient;
 import io.mandate.store.aws.AwsLocation;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -30,8 +31,12 @@ final class Clients {
     }
 
     static DynamoDbRecords records(InetSocketAddress address, DynamoDbOptions options) {
-        AwsLocation location = new AwsLocation(Dynalite.REGION, Dynalite.url(address));
-        return new DynamoDbRecords(DynamoDbStore.client(location, options.timeout()), options);
+        return new DynamoDbRecords(own(address, options.timeout()), options);
+    }
+
+    /** A client as the store makes it. */
+    static AwsClient<DynamoDbAsyncClient> own(InetSocketAddress address, Duration timeout) {
+        return DynamoDbStore.client(new AwsLocation(Dynalite.REGION, Dynalite.url(address)), timeout);
     }
 
     /** Options for a table that the store has created. */

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 
@@ -22,18 +21,20 @@ class RecordsConformanceTest extends CasStoreConformance {
 
     private static final DynamoDbOptions OPTIONS = Clients.table(SERVER, "records");
 
+    /**
+     * One client for most connections. These tests bear no failed request, so it is the store's own, which checks a
+     * pooled connection and writes to it on one thread. The SDK's default client changes threads in between, and on
+     * rare occasions then finds the connection closed.
+     */
+    @AutoClose
+    private static final AwsClient<DynamoDbAsyncClient> CLIENT = Clients.own(SERVER.address(), OPTIONS.timeout());
+
     /** Clients of an application, which repeat what they can. */
     private static final List<DynamoDbAsyncClient> CLIENTS = new ArrayList<>();
 
-    /** One client for all connections. */
-    @BeforeAll
-    static void openClient() {
-        CLIENTS.add(Clients.ofApplication(SERVER.address()));
-    }
-
     @Override
     protected CasStore connect() {
-        return new DynamoDbRecords(AwsClient.of(CLIENTS.get(0)), OPTIONS);
+        return new DynamoDbRecords(AwsClient.of(CLIENT.get()), OPTIONS);
     }
 
     @Override
