@@ -10,7 +10,11 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -21,6 +25,8 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /** Spanner's emulator, which ends with this JVM. */
@@ -32,10 +38,21 @@ final class SpannerEmulator {
 
     private static final Lock WRITING = new ReentrantLock(true);
 
+    private static final Pattern VERSION = Pattern.compile("\"version_string\": *\"([0-9.]+)\"");
+
     private static int databases;
     private static int port;
 
     private SpannerEmulator() {}
+
+    /** Returns the title of the results. The emulator does not tell its version, but Google's package has it. */
+    static String product() throws IOException {
+        Path facts = ExternalTool.SPANNER_EMULATOR
+                .path()
+                .resolveSibling("../../.install/cloud-spanner-emulator.snapshot.json");
+        Matcher version = VERSION.matcher(Files.exists(facts) ? Files.readString(facts) : "");
+        return "Spanner (" + (version.find() ? version.group(1) : "emulator") + ")";
+    }
 
     /**
      * Gives each open connection a client of its own. Unlike the service, the emulator drops a transaction without an
@@ -96,6 +113,16 @@ final class SpannerEmulator {
         } catch (InvocationTargetException thrown) {
             throw thrown.getCause();
         }
+    }
+
+    static InetSocketAddress address(String url) {
+        URI server = URI.create(url.substring("jdbc:".length()));
+        return new InetSocketAddress(server.getHost(), server.getPort());
+    }
+
+    /** Returns the URL of the same database behind a proxy. */
+    static String through(InetSocketAddress proxy, String url) {
+        return url.replaceFirst("//[^/]+", "//" + proxy.getHostString() + ":" + proxy.getPort());
     }
 
     /** Returns its URL. In plain text, the driver uses no credentials, and looks for none. */

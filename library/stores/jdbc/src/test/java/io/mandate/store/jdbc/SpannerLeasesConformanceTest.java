@@ -4,6 +4,7 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.records.CasStore;
 import io.mandate.election.store.records.EmulatedLeases;
 import io.mandate.testkit.StoreConformance;
+import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
@@ -24,8 +25,8 @@ class SpannerLeasesConformanceTest extends StoreConformance {
     private static final long TTL_MILLIS = 5_000;
 
     @Override
-    public String product() {
-        return "Spanner (emulator)";
+    public String product() throws IOException {
+        return SpannerEmulator.product();
     }
 
     @Override
