@@ -63,7 +63,8 @@ final class ConformancePage {
     private static final String EASED = """
             **Spanner's results come from an eased test**, except for Records. Its emulator runs one transaction at
             a time, so the clients' writes take turns instead of racing, leases last at least 5 s, and timeouts are
-            longer.""";
+            longer. The check of silent connections uses the [keep-alive](../library/stores/jdbc.md#spanner) that the
+            manual advises.""";
 
     private ConformancePage() {}
 

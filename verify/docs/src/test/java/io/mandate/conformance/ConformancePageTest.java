@@ -142,6 +142,14 @@ class ConformancePageTest {
     }
 
     @Test
+    void doesNotCallH2AServer(@TempDir Path root) throws IOException {
+        write(root, "sql/checks/one", "H2 2.5", "S\tone\tpassed\t", "S\ttwo\tpassed\t");
+
+        assertThat(ConformancePage.of(TestedStore.read(root, List.of("sql"), OFFERED), List.of(), List.of(KEYS), "abc"))
+                .contains("| H2 | embedded database | 2.5 |");
+    }
+
+    @Test
     void saysHowTheTestOfSpannerIsEased(@TempDir Path root) throws IOException {
         write(root, "sql/checks/one", "Spanner (emulator)", "S\tone\tpassed\t", "S\ttwo\tpassed\t");
 

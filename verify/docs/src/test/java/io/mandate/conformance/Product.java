@@ -13,6 +13,7 @@ record Product(String name, String version, Server server) {
     /** How close the tests have come to the store that users have. */
     enum Server {
         REAL("server"),
+        EMBEDDED("embedded database"),
         EMULATOR("emulator"),
         NONE("never run");
 
@@ -43,7 +44,7 @@ record Product(String name, String version, Server server) {
         String name = parts.group(1);
         String standIn = parts.group(2);
         if (standIn == null) {
-            return new Product(name, parts.group(3), Server.REAL);
+            return new Product(name, parts.group(3), name.equals("H2") ? Server.EMBEDDED : Server.REAL);
         }
         Matcher compatible = COMPATIBLE.matcher(standIn);
         if (compatible.matches()) {
