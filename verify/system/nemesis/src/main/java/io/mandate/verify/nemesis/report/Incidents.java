@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** Everything that failed, was void, was excused or did not finish. Seeds with the same cause share a row. */
 final class Incidents {
-    private static final int CAUSE_CHARS_MAX = 110;
+    private static final int CAUSE_CHARS_MAX = 200;
     private static final String SEED_DIRECTORY = "seed-";
     private static final String NO_SEED = "no seed";
     private static final Pattern OF_A_SEED = Pattern.compile("seed (-?\\d+): (?:at \\d+ ms: )?(.*)");

@@ -96,6 +96,16 @@ class ReportTest {
     }
 
     @Test
+    void aCauseThatNamesAFileIsWholeAndOnlyAVeryLongOneIsCut() throws IOException {
+        String cause = "OPERATOR_NEEDED: after a flipped bit in byte 105734 of"
+                + " member/wal/0000000000000000-0000000000000000.wal, n3 ended with code 1 before it was ready";
+        scenario("clusters/etcd/seed-1", result -> result.found(cause));
+        scenario("clusters/etcd/seed-2", result -> result.found("x".repeat(1_000)));
+
+        assertThat(page()).contains("`" + cause + "` | 1 |", "x…` | 2 |");
+    }
+
+    @Test
     void onlyTheProductsRunsDecideTheVerdict() throws IOException {
         passed("clusters/mandate/seed-1", "applications/etcd/seed-1", "conformance/library-stores-s3");
         for (String run : List.of("clusters/etcd", "clusters/released", "applications/fabric8")) {
