@@ -59,12 +59,12 @@ final class ConformancePage {
             {{exceptions}}
             """);
 
-    /** As {@code SpannerLeasesConformanceTest} does it. */
+    /** As {@code SpannerLeasesConformanceTest} and {@code SpannerConformanceTest} do it. */
     private static final String EASED = """
-            **Spanner's results come from an eased test**, except for Records. Its emulator runs one transaction at
-            a time, so the clients' writes take turns instead of racing, leases last at least 5 s, and timeouts are
-            longer. The check of silent connections uses the [keep-alive](../library/stores/jdbc.md#spanner) that the
-            manual advises.""";
+            **Spanner's results come from an eased test.** Its emulator runs one transaction at a time, so in Basics
+            the clients' writes take turns instead of racing, leases last at least 5 s, and timeouts are longer.
+            Records waits 60 s for an answer instead of 30 s, and its check of silent connections uses the
+            [keep-alive](../library/stores/jdbc.md#spanner) that the manual advises.""";
 
     private ConformancePage() {}
 
