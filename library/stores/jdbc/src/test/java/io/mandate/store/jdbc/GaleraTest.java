@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.fixtures.MySqlProcess;
+import io.mandate.fixtures.Unpacked;
 import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
 import java.sql.Connection;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mandate.election.Election;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.fixtures.MySqlProcess;
+import io.mandate.fixtures.Unpacked;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestTimeout;
+import io.mandate.fixtures.Unpacked;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;

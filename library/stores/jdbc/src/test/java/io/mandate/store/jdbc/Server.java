@@ -1,7 +1,11 @@
 package io.mandate.store.jdbc;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.mandate.fixtures.MySqlProcess;
+import io.mandate.fixtures.PgBouncer;
 import io.mandate.postgres.Postgres;
+import java.io.IOException;
+import java.net.URI;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
@@ -25,7 +29,7 @@ final class Server {
 
     static final Server MYSQL = new Server("MySQL", MySqlProcess::startMySql);
 
-    static final Server PGBOUNCER = new Server("PgBouncer", PgBouncer::start);
+    static final Server PGBOUNCER = new Server("PgBouncer", Server::startPgBouncer);
 
     private static final int CONNECTIONS = 30;
 
@@ -38,6 +42,11 @@ final class Server {
     Server(String name, Callable<String> start) {
         this.name = name;
         this.start = start;
+    }
+
+    private static String startPgBouncer() throws IOException {
+        URI postgres = URI.create(POSTGRESQL.url().substring("jdbc:".length()));
+        return new PgBouncer(postgres.getPort()).url("postgres");
     }
 
     /** The URL of a database, for its administrator. A server that did not start is not tried again. */
