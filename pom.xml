@@ -63,6 +63,7 @@
     <module>verify/simulation</module>
     <module>verify/system</module>
     <module>verify/system/nemesis</module>
+    <module>verify/bank</module>
     <module>verify/fuzz</module>
     <module>verify/specs</module>
     <module>verify/bench</module>

@@ -1,0 +1,39 @@
+package io.mandate.verify.bank;
+
+import io.mandate.election.Election;
+import io.mandate.store.jdbc.JdbcStore;
+import java.io.File;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The library on which the branches run. */
+record Build(String classPath) {
+    private static final String RELEASED_COMMIT = "076d16a0";
+
+    static Build present() {
+        return new Build(System.getProperty("java.class.path"));
+    }
+
+    /** The jars of 0.0.4 in place of the present library, with the drivers and the pool of this build. */
+    static Build released() {
+        Path jars = Path.of(System.getenv().getOrDefault("RELEASED_BUILDS", ""), RELEASED_COMMIT, "library");
+        if (!Files.isDirectory(jars)) {
+            throw new IllegalStateException("RELEASED_BUILDS must name a directory that has " + RELEASED_COMMIT
+                    + "/library: verify/servers/install builds it from the git history");
+        }
+        List<Path> library = List.of(origin(Election.class), origin(JdbcStore.class));
+        Stream<String> others = Stream.of(present().classPath.split(File.pathSeparator, -1))
+                .filter(entry -> !library.contains(Path.of(entry).toAbsolutePath()));
+        return new Build(Stream.concat(Stream.of(jars + File.separator + "*"), others)
+                .collect(Collectors.joining(File.pathSeparator)));
+    }
+
+    private static Path origin(Class<?> type) {
+        return Path.of(URI.create(
+                type.getProtectionDomain().getCodeSource().getLocation().toString()));
+    }
+}

@@ -1,0 +1,12 @@
+<!-- Standard output carries the reports of a branch, and the totals. -->
+<configuration>
+  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %level %logger{0} %msg%n%ex{2}</pattern>
+    </encoder>
+  </appender>
+  <root level="WARN">
+    <appender-ref ref="console" />
+  </root>
+</configuration>
