@@ -54,7 +54,15 @@ class ArchitectureTest {
             .layer("facades")
             .definedBy(FACADES)
             .layer("guard")
-            .definedBy("io.mandate.election.guard..")
+            .definedBy("io.mandate.election.guard.*..")
+            .layer("fence")
+            .definedBy("io.mandate.election.internal.fence")
+            .layer("loan")
+            .definedBy("io.mandate.election.internal.loan")
+            .layer("sql")
+            .definedBy("io.mandate.election.internal.sql")
+            .layer("guard types")
+            .definedBy("io.mandate.election.guard")
             .layer("move")
             .definedBy("io.mandate.election.internal.move")
             .layer("origin")
@@ -106,7 +114,7 @@ class ArchitectureTest {
             .whereLayer("spi")
             .mayOnlyAccessLayers(
                     "facades",
-                    "guard",
+                    "guard types",
                     "job",
                     "loop",
                     "history",
@@ -151,7 +159,15 @@ class ArchitectureTest {
                     "work",
                     "values")
             .whereLayer("guard")
-            .mayOnlyAccessLayers("work", "retry", "drivers' answers", "values")
+            .mayOnlyAccessLayers("fence", "loan", "sql", "guard types", "work", "retry", "drivers' answers", "values")
+            .whereLayer("fence")
+            .mayOnlyAccessLayers("sql", "guard types", "retry", "values")
+            .whereLayer("loan")
+            .mayOnlyAccessLayers("sql")
+            .whereLayer("sql")
+            .mayOnlyAccessLayers("retry", "drivers' answers")
+            .whereLayer("guard types")
+            .mayOnlyAccessLayers("work", "retry", "values")
             .whereLayer("drivers' answers")
             .mayNotAccessAnyLayer()
             .whereLayer("move")

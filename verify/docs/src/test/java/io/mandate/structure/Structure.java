@@ -23,14 +23,14 @@ final class Structure {
 
     private static final String ELECTION_TYPES = "election.types";
 
-    private static final String LIBRARY_INTERNALS = "election.internal";
+    private static final String LIBRARY_INTERNALS = "election\\.(internal|guard)(\\..+)?";
     private static final String DRIVERS = "io\\.mandate\\.election\\.internal\\.(job|lock|candidate|loop)";
 
     private final Dependencies modules = new Dependencies();
     private final SortedMap<String, Dependencies> packagesByModule = new TreeMap<>();
     /** Numbers of top-level classes. */
     private final SortedMap<String, Integer> classesByPackage = new TreeMap<>();
-    /** The top-level classes of each internal package of the election library. */
+    /** The top-level classes of each package of guards or internals of the election library. */
     private final SortedMap<String, Dependencies> classesOfInternals = new TreeMap<>();
 
     private Structure() {}
@@ -57,7 +57,7 @@ final class Structure {
         if (type.isTopLevelClass() && !type.getSimpleName().equals("package-info") && !from.startsWith(GENERATED)) {
             classesByPackage.merge(packageName(type), 1, Integer::sum);
         }
-        if (packageName(type).startsWith(LIBRARY_INTERNALS)
+        if (packageName(type).matches(LIBRARY_INTERNALS)
                 && !type.getSimpleName().equals("package-info")) {
             addWithinPackage(type);
         }
@@ -139,7 +139,10 @@ final class Structure {
         return packagesByModule;
     }
 
-    /** The classes of each internal package of the election library; a nested class counts as its top-level class. */
+    /**
+     * The classes of each package of guards or internals of the election library; a nested class counts as its
+     * top-level class.
+     */
     SortedMap<String, Dependencies> classesOfInternals() {
         return classesOfInternals;
     }

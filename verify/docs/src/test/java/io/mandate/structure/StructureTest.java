@@ -46,9 +46,9 @@ class StructureTest {
     }
 
     @Test
-    void noCycleWithinAnInternalPackageOfTheLibraryHasMoreThanThreeClasses() {
+    void noCycleWithinAPackageOfGuardsOrInternalsHasMoreThanThreeClasses() {
         assertThat(structure.classesOfInternals())
-                .containsKey("election.internal.job")
+                .containsKeys("election.internal.job", "election.guard.jdbc")
                 .allSatisfy((name, classes) -> {
                     System.out.println(name + ": " + classes.parts().size() + " classes, cycles " + classes.cycles());
                     assertThat(classes.cycles())

@@ -76,8 +76,8 @@ final class TextForms {
     }
 
     static List<Form> names() {
-        Hidden name = Hidden.method("election.guard.jdbc.SqlName", "parse", 2);
-        Hidden path = Hidden.method("election.guard.jdbc.SqlName", "parsePath", 2);
+        Hidden name = Hidden.method("election.internal.sql.SqlName", "parse", 2);
+        Hidden path = Hidden.method("election.internal.sql.SqlName", "parsePath", 2);
         return List.of(
                 Form.ofText(
                         "a term",

@@ -3,6 +3,11 @@ package io.mandate.election.guard.jdbc;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.internal.fence.Fencing;
+import io.mandate.election.internal.fence.Mark;
+import io.mandate.election.internal.loan.Loan;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
 import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,12 +30,12 @@ final class Attempt {
     }
 
     private final Transaction transaction;
-    private final FenceTable fence;
+    private final Fencing fence;
     private final String resource;
     private final Term term;
     private final Loan loan;
 
-    Attempt(Transaction transaction, FenceTable fence, String resource, Term term) {
+    Attempt(Transaction transaction, Fencing fence, String resource, Term term) {
         this.transaction = transaction;
         this.fence = fence;
         this.resource = resource;
@@ -57,7 +62,7 @@ final class Attempt {
 
     /** Returns if it was written. Every exception but {@link OutcomeUnknownException} says that it was not. */
     <T extends @Nullable Object> T run(Step<T> step) throws Exception {
-        FenceTable.Mark mark = fence.advanceAndMark(connection(), term);
+        Mark mark = fence.advanceAndMark(connection(), term);
         try {
             T result = step.run(this);
             term.requireValid(Duration.ZERO);
@@ -71,7 +76,7 @@ final class Attempt {
         }
     }
 
-    private void requireWhole(FenceTable.Mark mark) throws SQLException {
+    private void requireWhole(Mark mark) throws SQLException {
         // A mark that the work has committed survives a later rollback, and so proves nothing about it.
         boolean markMayDeceive = loan.continuity().isInDoubt() && loan.hasLostAConflict();
         boolean mayHaveLostLock = loan.continuity().isInDoubt() || loan.failure() != null;

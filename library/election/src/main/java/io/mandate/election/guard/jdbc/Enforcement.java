@@ -2,6 +2,12 @@ package io.mandate.election.guard.jdbc;
 
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.fence.JdbcGuardOptions;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.SqlName;
+import io.mandate.election.internal.sql.TableNames;
+import io.mandate.election.internal.sql.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -188,7 +194,7 @@ public final class Enforcement {
                 requirePostgres(connection);
             }
             // An older snapshot would hide the triggers of the call that this one has waited for.
-            try (Transaction transaction = Transaction.begin(dataSource, JdbcIsolation.READ_COMMITTED);
+            try (Transaction transaction = Transaction.begin(dataSource, Connection.TRANSACTION_READ_COMMITTED);
                     Statement statement = transaction.connection().createStatement()) {
                 statement.execute(block);
                 transaction.commit();

@@ -1,5 +1,8 @@
 package io.mandate.election.guard.jdbc;
 
+import io.mandate.election.internal.fence.TableDefinitions;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.SqlName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -259,8 +262,8 @@ final class EnforcementSql {
                 + array("prefixes", prefixes)
                 + "  mode text := '" + (warnsOnly ? "warn" : "refuse") + "';\n"
                 + array("schema_names", schema == null ? List.of() : spellings(List.of(schema)))
-                + "  guard_tables text[] := ARRAY[\n    '" + tables.fence("%s." + FenceTable.NAME) + "',\n    '"
-                + tables.operations("%s." + OperationTable.NAME) + "'];\n"
+                + "  guard_tables text[] := ARRAY[\n    '" + tables.fence("%s." + TableDefinitions.FENCE) + "',\n    '"
+                + tables.operations("%s." + TableDefinitions.OPERATIONS) + "'];\n"
                 + "  note_body text := $body$\n" + NOTE + "$body$;\n"
                 + "  check_body text := $body$\n" + CHECK + "$body$;\n"
                 + "  home regnamespace;\n  accepted text[];\n"

@@ -5,6 +5,9 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.internal.fence.Fencing;
+import io.mandate.election.internal.fence.Mark;
+import io.mandate.election.internal.fence.OperationTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -28,13 +31,13 @@ public final class FencedTransaction {
     private final Connection connection;
     private final Term term;
     private final String resource;
-    private final FenceTable fence;
+    private final Fencing fence;
     private final OperationTable operations;
-    private final FenceTable.Mark mark;
+    private final Mark mark;
     private boolean confirmed;
 
     /** Fences the connection's transaction. */
-    FencedTransaction(Connection connection, Term term, String resource, FenceTable fence, OperationTable operations)
+    FencedTransaction(Connection connection, Term term, String resource, Fencing fence, OperationTable operations)
             throws SQLException {
         this.connection = connection;
         this.term = term;

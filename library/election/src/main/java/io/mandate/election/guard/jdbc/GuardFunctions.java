@@ -1,6 +1,13 @@
 package io.mandate.election.guard.jdbc;
 
 import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.fence.Eviction;
+import io.mandate.election.internal.fence.GuardSchema;
+import io.mandate.election.internal.fence.TableCreation;
+import io.mandate.election.internal.fence.TableDefinitions;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Sql;
+import io.mandate.election.internal.sql.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -101,7 +108,7 @@ public enum GuardFunctions {
     private String joined(String delimiter) {
         TableDefinitions tables = new TableDefinitions(dialect);
         return Stream.concat(
-                        Stream.of(tables.fence(FenceTable.NAME), tables.operations(OperationTable.NAME)),
+                        Stream.of(tables.fence(TableDefinitions.FENCE), tables.operations(TableDefinitions.OPERATIONS)),
                         statements().stream())
                 .collect(Collectors.joining(delimiter, "", delimiter));
     }

@@ -6,6 +6,16 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.internal.fence.Eviction;
+import io.mandate.election.internal.fence.FencePurge;
+import io.mandate.election.internal.fence.Fencing;
+import io.mandate.election.internal.fence.GuardSchema;
+import io.mandate.election.internal.fence.JdbcGuardOptions;
+import io.mandate.election.internal.fence.OperationTable;
+import io.mandate.election.internal.fence.TableCreation;
+import io.mandate.election.internal.loan.LentObject;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
 import io.mandate.election.spi.retry.Backoff;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Check the term with {@link Term#requireValid}, and begin a transaction.
- *   <li>Update the resource's row in the table {@value FenceTable#NAME} if the row admits the term. This locks the row.
+ *   <li>Update the resource's row in the table {@code mandate_fence} if the row admits the term. This locks the row.
  *   <li>Run the work, and check the term again.
  *   <li>Check in the same row that the database has not rolled the transaction back meanwhile, and commit.
  * </ol>
@@ -82,7 +92,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     private final DataSource dataSource;
     private final JdbcGuardOptions options;
     private final GuardSchema schema;
-    private final FenceTable fence;
+    private final Fencing fence;
     private final OperationTable operations;
     private final Writers writers = new Writers();
 
@@ -94,7 +104,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         this.dataSource = dataSource;
         this.options = options;
         this.schema = new GuardSchema(options.schema());
-        this.fence = new FenceTable(dataSource, options, schema);
+        this.fence = new Fencing(dataSource, options, schema);
         this.operations = new OperationTable(options, schema);
     }
 
@@ -117,7 +127,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         try {
             new TableCreation(dataSource, schema).run();
             try (Transaction reading = Transaction.begin(dataSource, null)) {
-                fence.eviction(reading.connection());
+                fence.prepare(reading.connection());
             }
         } catch (SQLException failure) {
             throw new GuardException(
@@ -289,7 +299,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     private boolean probe(Term term) {
         term.requireValid(Duration.ZERO);
         boolean connected = false;
-        try (Transaction neverCommitted = Transaction.begin(dataSource, JdbcIsolation.READ_COMMITTED)) {
+        try (Transaction neverCommitted = Transaction.begin(dataSource, Connection.TRANSACTION_READ_COMMITTED)) {
             connected = true;
             fence.advance(neverCommitted.connection(), term);
             return true;

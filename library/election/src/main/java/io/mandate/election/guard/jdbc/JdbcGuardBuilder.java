@@ -1,5 +1,7 @@
 package io.mandate.election.guard.jdbc;
 
+import io.mandate.election.internal.fence.JdbcGuardOptions;
+import io.mandate.election.internal.sql.SqlName;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +40,10 @@ public final class JdbcGuardBuilder {
      * Sets the schema of the guard's tables, or their database on MySQL. The schema must exist. The default is the
      * schema of the connection.
      *
-     * <p>The name has 1 to {@value SqlName#CHARS_MAX} characters, and is first looked up exactly as written. If there
-     * is no such schema, the name is folded as the database folds unquoted names, so {@code app} finds {@code APP} on
-     * H2 and Oracle. A name in SQL's double quotes is never folded. Use the quotes if two schemas differ only in case,
-     * because all candidates must use the same schema.
+     * <p>The name has 1 to 256 characters, and is first looked up exactly as written. If there is no such schema, the
+     * name is folded as the database folds unquoted names, so {@code app} finds {@code APP} on H2 and Oracle. A name in
+     * SQL's double quotes is never folded. Use the quotes if two schemas differ only in case, because all candidates
+     * must use the same schema.
      */
     public JdbcGuardBuilder schema(String name) {
         this.schema = name;
@@ -120,7 +122,7 @@ public final class JdbcGuardBuilder {
                 new JdbcGuardOptions(
                         resource,
                         schema == null ? null : SqlName.parse("schema", schema),
-                        isolation,
+                        isolation == null ? null : isolation.level(),
                         lockTimeout,
                         idleTransactionTimeout,
                         endsStaleTransactions,

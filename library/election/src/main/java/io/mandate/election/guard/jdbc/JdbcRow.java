@@ -6,6 +6,11 @@ import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Sql;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.SqlName;
+import io.mandate.election.internal.sql.TableNames;
 import io.mandate.election.spi.jdbc.RowCount;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -36,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Names</h2>
  *
- * Names of tables, schemas and columns have 1 to {@value SqlName#CHARS_MAX} characters. They are quoted in the
- * statement, so reserved words and names with blanks are allowed.
+ * Names of tables, schemas and columns have 1 to 256 characters. They are quoted in the statement, so reserved words
+ * and names with blanks are allowed.
  *
  * <p>A name is first looked up exactly as written. If it does not exist, it is folded as the database folds unquoted
  * names: {@code job} finds {@code JOB} on H2 and Oracle, and {@code Job} finds {@code job} on PostgreSQL. If neither

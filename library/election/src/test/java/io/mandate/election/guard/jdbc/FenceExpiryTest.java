@@ -8,6 +8,9 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.sql.Sql;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -165,7 +168,7 @@ class FenceExpiryTest {
 
     @Test
     void aSnapshotFromBeforeTheSuccessorDoesNotHideTheDeletion() throws SQLException {
-        try (Transaction frozen = Transaction.begin(dataSource, JdbcIsolation.SERIALIZABLE)) {
+        try (Transaction frozen = Transaction.begin(dataSource, Connection.TRANSACTION_SERIALIZABLE)) {
             Database.number(frozen.connection(), "SELECT COUNT(*) FROM mandate_fence");
             guard.fence(lock(6, now));
             idle();

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.Term;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -108,7 +110,7 @@ class FenceWriterTest {
     void aSnapshotThatLacksAnOperationOfTheSameTermIsAConflict() throws SQLException {
         Term term = FixedTerm.ofCounter(1, 5, 1);
         guard.fence(term);
-        try (Transaction transaction = Transaction.begin(dataSource, JdbcIsolation.SERIALIZABLE)) {
+        try (Transaction transaction = Transaction.begin(dataSource, Connection.TRANSACTION_SERIALIZABLE)) {
             Connection connection = transaction.connection();
             Database.number(connection, "SELECT token FROM mandate_fence");
             guard.once(term, "invoice 7", other -> "first");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.FixedTerm;
+import io.mandate.election.internal.fence.TableDefinitions;
+import io.mandate.election.internal.sql.Dialect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -88,9 +90,9 @@ class JdbcGuardBuilderTest {
                 JdbcGuard.class.getResourceAsStream("/META-INF/mandate/sql/" + vendor + "/R__mandate_guard.sql")) {
             assertThat(new String(file.readAllBytes(), StandardCharsets.UTF_8))
                     .containsIgnoringWhitespaces(
-                            definitions.fence(FenceTable.NAME),
-                            definitions.operations(OperationTable.NAME),
-                            definitions.needsIndex() ? definitions.index(OperationTable.NAME) : ";");
+                            definitions.fence(TableDefinitions.FENCE),
+                            definitions.operations(TableDefinitions.OPERATIONS),
+                            definitions.needsIndex() ? definitions.index(TableDefinitions.OPERATIONS) : ";");
         }
     }
 }

@@ -7,6 +7,8 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -96,7 +98,8 @@ class JdbcRowTest {
     /** What was read before is no licence: the statement itself compares, or fails where its snapshot is older. */
     @Test
     void aSnapshotFromBeforeTheSuccessorLetsNothingThrough() throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource, setting.isolation())) {
+        try (Transaction transaction =
+                Transaction.begin(dataSource, setting.isolation().level())) {
             Connection connection = transaction.connection();
             Database.number(connection, "SELECT fence FROM job WHERE id = 7");
             update(2, Map.of("state", 2));

@@ -8,6 +8,7 @@ import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -201,7 +202,8 @@ class OperationTest {
     void aSmallerCountLeavesOtherGuardsTheirOperationsAndIsKeptBehindThem() throws SQLException {
         JdbcGuard many = keeping("by count", 7, 1_000);
         JdbcGuard few = keeping("by count", 7, 2);
-        try (Transaction transaction = Transaction.begin(dataSource, setting.isolation())) {
+        try (Transaction transaction =
+                Transaction.begin(dataSource, setting.isolation().level())) {
             for (int operation = 1; operation <= 220; operation++) {
                 JdbcGuard guard = operation <= 120 ? many : few;
                 guard.once(TERM, transaction.connection(), "operation " + operation, connection -> "");

@@ -9,6 +9,8 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -183,7 +185,8 @@ class PausedWriterTest {
             if (rowExists) {
                 guard(dataSource).update(old, connection -> effect(connection, 0, 0));
             }
-            try (Transaction transaction = Transaction.begin(dataSource, setting.isolation())) {
+            try (Transaction transaction =
+                    Transaction.begin(dataSource, setting.isolation().level())) {
                 Connection connection = transaction.connection();
                 Database.number(connection, "SELECT COUNT(*) FROM effect");
                 guard(dataSource).update(FixedTerm.of(old.token() + 1), other -> effect(other, old.token() + 1, 1));
@@ -243,7 +246,8 @@ class PausedWriterTest {
 
     /** The planted fault: what one writes who looks first. */
     private int selectThenWrite(long token, int round, Pause pause) throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource, setting.isolation())) {
+        try (Transaction transaction =
+                Transaction.begin(dataSource, setting.isolation().level())) {
             Connection connection = transaction.connection();
             long largest = Database.number(
                     connection, "SELECT COALESCE(MAX(token), 0) FROM mandate_fence WHERE resource = 'invoices'");

@@ -1,0 +1,71 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Sql;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a term writes into the row of a fence.
+ *
+ * @param version for the row
+ * @param found the row that has {@linkplain #judge admitted} the term; null if it is missing, or was not read
+ * @param takes whether that row is missing, or another term's
+ */
+record Claim(
+        Term term,
+        Marking marking,
+        Mark mark,
+        FenceVersion version,
+        @Nullable FenceRow found,
+        boolean takes) {
+    /** What a write does about a mark of its term that the row has. */
+    enum Marking {
+        /** Keeps it, and sets none. */
+        NONE,
+        /** Replaces it: an earlier transaction has left it. */
+        FIRST,
+        /** Replaces it, and puts it back afterwards: it may be that of an enclosing write. */
+        NESTED
+    }
+
+    /** Returns the claim to a row that is the term's already. */
+    static Claim of(Term term, Marking marking) {
+        Mark mark = new Mark(FenceVersion.next(Fence.of(term).writer(), false));
+        return new Claim(term, marking, mark, marking == Marking.NONE ? mark.outer : mark.own, null, false);
+    }
+
+    /** An SQL condition: the row is the term's, and can be written without being read. */
+    Sql isRenewable(Dialect dialect) {
+        return Sql.of("election = ? AND token = ? AND ", term.election(), term.token())
+                .plus(version.hasSameWriter(dialect, marking != Marking.NESTED));
+    }
+
+    /** An SQL expression for the next version of a row that {@link #isRenewable}. */
+    Sql renewed(Dialect dialect) {
+        return marking == Marking.NONE ? version.orDeeper(dialect) : Sql.of("?", version.bits());
+    }
+
+    /**
+     * Returns the claim to a row that was read.
+     *
+     * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
+     */
+    Claim judge(String resource, @Nullable FenceRow row) {
+        if (row == null || !row.fence().admit(resource, term).equals(row.fence())) {
+            return new Claim(term, marking, mark, version, row, true);
+        }
+        FenceVersion present = FenceVersion.of(row.version());
+        if (!present.isMarked() || marking == Marking.FIRST) {
+            return new Claim(term, marking, mark, version, row, false);
+        }
+        Mark inner = new Mark(present.deeper());
+        return new Claim(term, marking, inner, marking == Marking.NONE ? inner.outer : inner.own, row, false);
+    }
+
+    /** Whether no term has had the row. */
+    boolean creates() {
+        return takes && (found == null || found.token() == 0);
+    }
+}

@@ -1,0 +1,29 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+/**
+ * A resource's row of {@link FenceTable}, as it was read.
+ *
+ * @param token 0 in a row that was made only to be locked, which admits every term
+ * @param version the bits of a {@link FenceVersion}
+ */
+record FenceRow(String election, long token, long version) {
+    static final String COLUMNS = "election, token, version";
+
+    /** Reads the {@link #COLUMNS}. */
+    static FenceRow of(ResultSet row) throws SQLException {
+        return new FenceRow(row.getString(1), row.getLong(2), row.getLong(3));
+    }
+
+    Fence fence() {
+        return new Fence(election, token, FenceVersion.of(version).writer());
+    }
+
+    boolean isOf(Term term) {
+        return fence().equals(Fence.of(term));
+    }
+}

@@ -1,0 +1,125 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Sql;
+import io.mandate.election.internal.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements on one resource's row of {@value #NAME}, on one connection. A {@link FenceLock} puts them in order.
+ *
+ * <p>The comparison of tokens is part of an UPDATE, which sees the row as last committed, or fails with a serialization
+ * failure if its snapshot is older. A SELECT alone would be answered from the snapshot, and admit a stale writer (Yuzu
+ * #4015). The row stays locked until the transaction ends, so that no other term can come between the comparison and
+ * the work's writes.
+ *
+ * @param name of the table, as it stands in a statement
+ * @param timeout how long a statement waits for a lock
+ */
+record FenceTable(Connection connection, Dialect dialect, String name, String resource, Duration timeout) {
+    static final String NAME = TableDefinitions.FENCE;
+
+    static FenceTable of(Connection connection, GuardSchema schema, JdbcGuardOptions options) throws SQLException {
+        return new FenceTable(
+                connection,
+                Dialect.of(connection),
+                schema.table(connection, NAME),
+                options.resource(),
+                options.lockTimeout());
+    }
+
+    static String whereResource(Connection connection) throws SQLException {
+        return " WHERE " + Dialect.of(connection).resource() + " = ?";
+    }
+
+    /** Returns the UPDATE that locks and stamps the row if it is the term's already. */
+    Sql renewal(Claim claim) {
+        return Sql.of("UPDATE " + name + " SET version = ")
+                .plus(claim.renewed(dialect))
+                .plus(where())
+                .plus(" AND ")
+                .plus(claim.isRenewable(dialect));
+    }
+
+    /** @param locking the end of the query, such as {@code " FOR UPDATE"} */
+    @Nullable
+    FenceRow read(String locking) throws SQLException {
+        List<FenceRow> rows = Sql.of("SELECT " + FenceRow.COLUMNS + " FROM " + name)
+                .plus(where())
+                .plus(locking)
+                .rows(connection, timeout, FenceRow::of);
+        return rows.isEmpty() ? null : rows.get(0);
+    }
+
+    /** Writes a claim that was judged. Returns false if the row is no longer the one that has admitted the term. */
+    boolean take(Claim claim) throws SQLException {
+        Term term = claim.term();
+        FenceRow found = claim.found();
+        if (found == null) {
+            return insert(claim);
+        }
+        // Further writes of a smaller token do not change the verdict, and must not starve its successor.
+        return write(Sql.of("UPDATE " + name + " SET election = ?, token = ?,", term.election(), term.token())
+                .plus(" version = ?", claim.version().bits())
+                .plus(where())
+                .plus(" AND election = ? AND token = ?", found.election(), found.token())
+                .plus(" AND (token < ? OR version = ?)", term.token(), found.version()));
+    }
+
+    /**
+     * Returns the UPDATE that takes a mark out, and finds no row if the mark is gone. It reads no snapshot, and holds
+     * the row even if the mark was committed.
+     */
+    Sql unmarking(Term term, Mark mark) {
+        return Sql.of("UPDATE " + name + " SET version = ?", mark.outer.bits())
+                .plus(where())
+                .plus(" AND token = ? AND ", term.token())
+                .plus(mark.own.isAtAnyDepth());
+    }
+
+    /** Returns whether the statement has written a row. */
+    boolean write(Sql statement) throws SQLException {
+        return statement.write(connection, timeout) > 0;
+    }
+
+    SQLException changedMeanwhile(@Nullable SQLException cause) {
+        return new SQLTransactionRollbackException(
+                "the row of resource " + resource + " in " + name
+                        + " was made or taken by another transaction at the same time: run the transaction again",
+                SqlFailures.SERIALIZATION_FAILURE,
+                cause);
+    }
+
+    private Sql where() {
+        return Sql.of(" WHERE " + dialect.resource() + " = ?", resource);
+    }
+
+    /**
+     * Returns false if another transaction has made the row, as that of another job of the term may. A caller's own
+     * transaction would not be run again, so it goes on where the database allows that.
+     */
+    private boolean insert(Claim claim) throws SQLException {
+        Term term = claim.term();
+        String sql = "INSERT INTO " + name + " (" + dialect.resource() + ", election, token, version)"
+                + " VALUES (?, ?, ?, ?)" + (dialect == Dialect.POSTGRESQL ? " ON CONFLICT DO NOTHING" : "");
+        try {
+            return write(Sql.of(
+                    sql,
+                    resource,
+                    term.election(),
+                    term.token(),
+                    claim.version().bits()));
+        } catch (SQLException failure) {
+            if (SqlFailures.isIntegrityViolation(failure)) {
+                throw changedMeanwhile(failure);
+            }
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.guard.Guard;
+import io.mandate.election.internal.GuardRules;
+import io.mandate.election.internal.sql.SqlName;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A guard's settings, checked.
+ *
+ * @param schema null for the connection's own
+ * @param isolation a level of {@link java.sql.Connection}; null for the connection's own
+ * @param idleTransactionTimeout null to leave it to the database's settings
+ */
+public record JdbcGuardOptions(
+        String resource,
+        @Nullable SqlName schema,
+        @Nullable Integer isolation,
+        Duration lockTimeout,
+        @Nullable Duration idleTransactionTimeout,
+        boolean endsStaleTransactions,
+        Duration retentionAge,
+        int retentionCount) {
+    /** Longer than a write should take, shorter than what a caller takes for a hang. */
+    public static final Duration LOCK_TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+
+    public static final Duration LOCK_TIMEOUT_MAX = Duration.ofHours(1);
+    private static final Duration IDLE_TIMEOUT_MIN = Duration.ofMillis(100);
+    private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(1);
+
+    /** A weekend's outage, and the retry on the Monday after. */
+    public static final Duration RETENTION_AGE_DEFAULT = Duration.ofDays(7);
+
+    /** A decade. */
+    static final Duration RETENTION_AGE_MAX = Duration.ofDays(3_653);
+
+    /** With results of the largest size 400 MB for a resource; with usual ones some megabytes. */
+    public static final int RETENTION_COUNT_DEFAULT = 100_000;
+
+    static final int RETENTION_COUNT_MAX = 100_000_000;
+
+    public JdbcGuardOptions {
+        Guard.requireName("name of a resource", resource);
+        if (lockTimeout.compareTo(Duration.ofSeconds(1)) < 0
+                || lockTimeout.compareTo(LOCK_TIMEOUT_MAX) > 0
+                || !lockTimeout.equals(Duration.ofSeconds(lockTimeout.toSeconds()))) {
+            throw new IllegalArgumentException(
+                    "a lock timeout of " + lockTimeout + " is not a number of seconds between 1 and "
+                            + LOCK_TIMEOUT_MAX.toSeconds() + ": JDBC counts query timeouts in whole seconds");
+        }
+        if (idleTransactionTimeout != null
+                && (idleTransactionTimeout.compareTo(IDLE_TIMEOUT_MIN) < 0
+                        || idleTransactionTimeout.compareTo(IDLE_TIMEOUT_MAX) > 0)) {
+            throw new IllegalArgumentException("an idle transaction timeout of " + idleTransactionTimeout
+                    + " is not between " + IDLE_TIMEOUT_MIN + " and " + IDLE_TIMEOUT_MAX
+                    + ": say how long the work may compute between two statements");
+        }
+        GuardRules.requireRetentionAge(retentionAge, RETENTION_AGE_MAX);
+        if (retentionCount < 1 || retentionCount > RETENTION_COUNT_MAX) {
+            throw new IllegalArgumentException("a retention of " + retentionCount + " operations is not between 1 and "
+                    + RETENTION_COUNT_MAX + ": say how many later operations may come before a retry");
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.internal.sql.Dialect;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** Locks a fence in standard SQL. A successor waits for its predecessor. */
+final class PlainLock implements FenceLock {
+    @Override
+    public @Nullable Claim lock(FenceTable table, Claim claim) throws SQLException {
+        if (table.write(table.renewal(claim))) {
+            return claim;
+        }
+        Claim judged = claim.judge(table.resource(), table.read(table.dialect() == Dialect.MYSQL ? " FOR UPDATE" : ""));
+        return table.take(judged) ? judged : null;
+    }
+
+    @Override
+    public boolean evicts() {
+        return false;
+    }
+}

@@ -1,0 +1,108 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Sql;
+import io.mandate.election.internal.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Refuses tables that a migration has made so that they forget rows in a crash, or keep those of a rollback. It asks at
+ * the first write of each term. Locks may have a term and a guard for each write, so they ask once in a process.
+ * Thread-safe.
+ */
+final class TableCheck {
+    private static final List<String> TABLES = List.of(FenceTable.NAME, OperationTable.NAME);
+
+    private static final Set<String> WITHOUT_TRANSACTIONS =
+            Set.of("myisam", "mrg_myisam", "aria", "memory", "csv", "archive", "blackhole");
+
+    private static final long NO_TOKEN = -1;
+
+    /** Places that are remembered for locks; if there are more, all are asked again. */
+    private static final int PASSED_MAX = 256;
+
+    private static final Set<String> PASSED = ConcurrentHashMap.newKeySet();
+
+    private final GuardSchema schema;
+    private volatile long passedToken = NO_TOKEN;
+
+    TableCheck(GuardSchema schema) {
+        this.schema = schema;
+    }
+
+    /** Called while the transaction has the fence's row: an earlier read could begin a snapshot that is too old. */
+    void requireSafe(Connection connection, Term term) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        if (passedToken == term.token() || (dialect != Dialect.POSTGRESQL && dialect != Dialect.MYSQL)) {
+            return;
+        }
+        String prefix = schema.table(connection, "");
+        String place = connection.getMetaData().getURL() + " " + prefix;
+        if (TermAccess.stateOf(term).isOfLock() && PASSED.contains(place)) {
+            return;
+        }
+        if (dialect == Dialect.MYSQL) {
+            requireTransactions(connection, prefix);
+        } else {
+            requireLogged(connection, prefix);
+        }
+        if (PASSED.size() >= PASSED_MAX) {
+            PASSED.clear();
+        }
+        PASSED.add(place);
+        passedToken = term.token();
+    }
+
+    /** @param prefix the quoted schema and a dot, or nothing */
+    private static void requireTransactions(Connection connection, String prefix) throws SQLException {
+        String from = prefix.isEmpty() ? "" : " FROM " + prefix.substring(0, prefix.length() - 1);
+        List<Map.Entry<String, String>> engines = Sql.of("SHOW TABLE STATUS" + from + " LIKE 'mandate%'")
+                .rows(connection, Sql.UNTIMED, row -> Map.entry(row.getString(1), String.valueOf(row.getString(2))));
+        for (Map.Entry<String, String> table : engines) {
+            if (TABLES.contains(table.getKey())
+                    && WITHOUT_TRANSACTIONS.contains(table.getValue().toLowerCase(Locale.ROOT))) {
+                throw refusal(
+                        prefix + table.getKey(),
+                        "has the engine " + table.getValue() + ", which has no transactions",
+                        "ENGINE=InnoDB");
+            }
+        }
+    }
+
+    /** The savepoint keeps a server that does not show its catalogue from aborting the write. */
+    private static void requireLogged(Connection connection, String prefix) throws SQLException {
+        Sql query = Sql.of(
+                "SELECT relname FROM pg_catalog.pg_class WHERE relpersistence = 'u'"
+                        + " AND oid IN (to_regclass(?), to_regclass(?))",
+                prefix + FenceTable.NAME,
+                prefix + OperationTable.NAME);
+        List<String> unlogged = List.of();
+        Savepoint before = connection.setSavepoint();
+        try {
+            unlogged = query.rows(connection, Sql.UNTIMED, row -> row.getString(1));
+        } catch (SQLException failure) {
+            if (!SqlFailures.isNotAllowed(failure)) {
+                throw failure;
+            }
+            connection.rollback(before);
+        }
+        connection.releaseSavepoint(before);
+        if (!unlogged.isEmpty()) {
+            throw refusal(prefix + unlogged.get(0), "is UNLOGGED, and a crash empties it", "SET LOGGED");
+        }
+    }
+
+    private static SQLException refusal(String table, String fault, String change) {
+        return new SQLException("table " + table + " " + fault + ", so the guard could accept a stale write or misjudge"
+                + " a repeated one: run 'ALTER TABLE " + table + " " + change + "'");
+    }
+}

@@ -1,0 +1,98 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.function.Function;
+import javax.sql.DataSource;
+
+/**
+ * Creates those of the guard's tables that are missing. It looks first, because {@code IF NOT EXISTS} needs the right
+ * to create, and not every database has it. Each statement is a transaction, as most databases insist. Thread-safe.
+ */
+public final class TableCreation {
+    /** When several processes start together, all but one may lose a race in the catalogue, each time. */
+    private static final int TRIES_MAX = 20;
+
+    private interface Text {
+        String on(Connection connection) throws SQLException;
+    }
+
+    private final DataSource dataSource;
+    private final GuardSchema schema;
+
+    public TableCreation(DataSource dataSource, GuardSchema schema) {
+        this.dataSource = dataSource;
+        this.schema = schema;
+    }
+
+    public void run() throws SQLException {
+        for (int tries = 1; ; tries++) {
+            try {
+                createMissing();
+                return;
+            } catch (SQLException failure) {
+                if (!SqlFailures.isLostCreation(failure) || tries == TRIES_MAX) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    private void createMissing() throws SQLException {
+        TableDefinitions definitions;
+        try (Connection connection = dataSource.getConnection()) {
+            definitions = new TableDefinitions(Dialect.of(connection));
+        }
+        if (!has(FenceTable.NAME)) {
+            execute(on(FenceTable.NAME, definitions::fence));
+        }
+        if (!has(OperationTable.NAME)) {
+            execute(on(OperationTable.NAME, definitions::operations));
+        }
+        if (definitions.needsIndex() && !hasIndex()) {
+            execute(on(OperationTable.NAME, definitions::index));
+        }
+    }
+
+    private boolean has(String table) {
+        return succeeds(on(table, name -> "SELECT token FROM " + name + " WHERE 1 = 0"));
+    }
+
+    /** On Spanner, where a hint that names a missing index is an error. */
+    private boolean hasIndex() {
+        return succeeds(connection -> {
+            String table = schema.table(connection, OperationTable.NAME);
+            String hint = Dialect.of(connection) == Dialect.SPANNER
+                    ? "@{FORCE_INDEX=`" + table.replace("`", "") + "_number`}"
+                    : " /*@ FORCE_INDEX=" + OperationTable.NAME + "_number */";
+            return "SELECT operation_number FROM " + table + hint + " WHERE resource = ''";
+        });
+    }
+
+    private Text on(String table, Function<String, String> statement) {
+        return connection -> statement.apply(schema.table(connection, table));
+    }
+
+    private boolean succeeds(Text query) {
+        try (Transaction transaction = Transaction.begin(dataSource, null);
+                Statement statement = transaction.connection().createStatement()) {
+            statement.executeQuery(query.on(transaction.connection())).close();
+            return true;
+        } catch (SQLException missing) {
+            return false;
+        }
+    }
+
+    private void execute(Text text) throws SQLException {
+        try (Transaction transaction = Transaction.begin(dataSource, null)) {
+            try (Statement statement = transaction.connection().createStatement()) {
+                statement.execute(text.on(transaction.connection()));
+            }
+            transaction.commit();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.mandate.election.internal.loan;
+
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection and all objects that come from it, lent to the guarded work. The work cannot end the transaction, which
+ * would unlock the fence between two of its writes; and none of the objects works after the work has returned, so
+ * nothing is written past the guard.
+ *
+ * <p>Those objects are {@linkplain LentObject guarded} too. Text that ends the transaction is {@linkplain SqlText
+ * refused} if it is recognized; otherwise {@link Continuity} learns that the transaction may end. Thread-safe.
+ */
+public final class Loan {
+    private final Connection real;
+    private final Connection connection;
+    private final Continuity continuity;
+
+    /**
+     * Shared by calls, so that the end waits for those of other threads, which would otherwise come after the commit.
+     */
+    private final ReentrantReadWriteLock calls = new ReentrantReadWriteLock();
+
+    private volatile boolean over;
+    private @Nullable SQLException failure;
+
+    public Loan(Connection real) {
+        this.real = real;
+        this.continuity = new Continuity(real);
+        this.connection = (Connection) LentObject.of(this, real, null);
+    }
+
+    /** For the work. */
+    public Connection connection() {
+        return connection;
+    }
+
+    /** Ends the loan, after the calls that are under way. */
+    public void end() {
+        Lock end = calls.writeLock();
+        end.lock();
+        try {
+            over = true;
+        } finally {
+            end.unlock();
+        }
+    }
+
+    boolean isOver() {
+        return over;
+    }
+
+    /** Begins a call, which the caller ends by unlocking. */
+    Lock beginCall() throws SQLException {
+        Lock call = calls.readLock();
+        call.lock();
+        if (over) {
+            call.unlock();
+            throw over();
+        }
+        return call;
+    }
+
+    static SQLException over() {
+        return new SQLException("the guarded write that lent this object is over: use it only inside of the work");
+    }
+
+    /** Checks a statement before the driver gets it. */
+    void check(String sql) throws SQLException {
+        SqlText text = SqlText.of(sql);
+        if (text.effect() == SqlText.Effect.ENDS_TRANSACTION) {
+            throw LentObject.refusal("execute " + text.name());
+        }
+        if (text.effect() == SqlText.Effect.DEFINES && definitionsCommit()) {
+            throw new SQLException("a guarded write cannot execute " + text.name()
+                    + ": on this database it commits the transaction, and the guard with it; do it "
+                    + "outside of the work");
+        }
+        if (text.effect() != SqlText.Effect.NONE
+                || (Dialect.of(real) == Dialect.SQL_SERVER && SqlText.mayEndBatch(sql))) {
+            continuity.doubt();
+        } else if (text.name().equals("SAVEPOINT")) {
+            continuity.anchor();
+        }
+    }
+
+    private boolean definitionsCommit() throws SQLException {
+        return real.getMetaData().dataDefinitionCausesTransactionCommit()
+                || Dialect.exactlyOf(real).mayCommitAtDefinitions();
+    }
+
+    public Continuity continuity() {
+        return continuity;
+    }
+
+    /** Notes a failure of the driver that the work gets, and may catch. */
+    synchronized void failed(SQLException thrown) {
+        if (!hasLostAConflict() && !SqlFailures.isOfAbortedTransaction(thrown)) {
+            failure = thrown;
+        }
+    }
+
+    /** What explains best why the transaction was aborted, if it was: the first conflict, or else the last failure. */
+    public synchronized @Nullable SQLException failure() {
+        return failure;
+    }
+
+    public synchronized boolean hasLostAConflict() {
+        return failure != null && SqlFailures.isConflict(failure);
+    }
+}

@@ -1,0 +1,82 @@
+package io.mandate.election.internal.sql;
+
+import io.mandate.election.spi.jdbc.RowCount;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A statement of the guard's own, or a part of one, with its parameters: texts and longs. */
+public record Sql(String text, List<Object> parameters) {
+    /** Makes a value of the current row. */
+    public interface Reader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
+
+    /** For a statement that cannot wait for a lock. A timeout costs a timer in most drivers. */
+    public static final Duration UNTIMED = Duration.ZERO;
+
+    private interface Execution<T> {
+        T run(PreparedStatement statement) throws SQLException;
+    }
+
+    public static Sql of(String text, Object... parameters) {
+        return new Sql(text, List.of(parameters));
+    }
+
+    public Sql plus(String more, Object... itsParameters) {
+        return plus(of(more, itsParameters));
+    }
+
+    public Sql plus(Sql more) {
+        List<Object> all = new ArrayList<>(parameters);
+        all.addAll(more.parameters);
+        return new Sql(text + more.text, all);
+    }
+
+    /** Returns the number of rows that were written. */
+    public int write(Connection connection, Duration timeout) throws SQLException {
+        RowCount count = Dialect.of(connection).rowCount();
+        return run(connection, count.text(text), timeout, count::execute);
+    }
+
+    public <T> List<T> rows(Connection connection, Duration timeout, Reader<T> reader) throws SQLException {
+        return run(connection, text, timeout, statement -> {
+            try (ResultSet row = statement.executeQuery()) {
+                List<T> rows = new ArrayList<>();
+                while (row.next()) {
+                    rows.add(reader.read(row));
+                }
+                return rows;
+            }
+        });
+    }
+
+    private <T> T run(Connection connection, String sql, Duration timeout, Execution<T> execution) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.size(); i++) {
+                if (parameters.get(i) instanceof Long number) {
+                    statement.setLong(i + 1, number);
+                } else {
+                    statement.setString(i + 1, (String) parameters.get(i));
+                }
+            }
+            if (timeout.isZero()) {
+                return execution.run(statement);
+            }
+            // H2 keeps the query timeout for the whole connection.
+            int before = statement.getQueryTimeout();
+            statement.setQueryTimeout((int) timeout.toSeconds());
+            try {
+                return execution.run(statement);
+            } finally {
+                if (!statement.isClosed()) {
+                    statement.setQueryTimeout(before);
+                }
+            }
+        }
+    }
+}

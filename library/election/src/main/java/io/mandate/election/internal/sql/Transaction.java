@@ -1,0 +1,120 @@
+package io.mandate.election.internal.sql;
+
+import io.mandate.election.spi.retry.LogText;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * One transaction on a connection of a pool. The pool gets the connection back as it was, or broken, but never with
+ * other settings. Confined to its thread.
+ */
+public final class Transaction implements AutoCloseable {
+    private static final Logger LOG = GuardLog.of("Transaction");
+
+    private final Connection connection;
+    private final boolean autoCommitBefore;
+    /** Null if it was not changed. */
+    private final @Nullable Integer isolationBefore;
+
+    private boolean committed;
+    private boolean broken;
+
+    private Transaction(Connection connection, boolean autoCommitBefore, @Nullable Integer isolationBefore) {
+        this.connection = connection;
+        this.autoCommitBefore = autoCommitBefore;
+        this.isolationBefore = isolationBefore;
+    }
+
+    /**
+     * Borrows a connection, and begins a transaction on it.
+     *
+     * @param isolation a level of {@link Connection}; null for the connection's own, which is then not read: that is a
+     *     round trip in some drivers
+     */
+    public static Transaction begin(DataSource dataSource, @Nullable Integer isolation) throws SQLException {
+        Connection connection = dataSource.getConnection();
+        Integer before = null;
+        try {
+            if (isolation != null && connection.getTransactionIsolation() != isolation) {
+                int level = connection.getTransactionIsolation();
+                connection.setTransactionIsolation(isolation);
+                before = level;
+            }
+            boolean autoCommit = connection.getAutoCommit();
+            connection.setAutoCommit(false);
+            return new Transaction(connection, autoCommit, before);
+        } catch (SQLException | RuntimeException | Error failure) {
+            // Which settings were changed is unknown.
+            discard(connection, failure);
+            throw failure;
+        }
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
+    public void commit() throws SQLException {
+        connection.commit();
+        committed = true;
+    }
+
+    /**
+     * Rolls back unless the transaction was committed. Does not throw: otherwise a caller would take a committed write
+     * for a failed one.
+     */
+    @Override
+    public void close() {
+        try {
+            if (!committed) {
+                connection.rollback();
+            }
+            // Only after the rollback: enabling auto-commit commits an open transaction.
+            if (autoCommitBefore) {
+                connection.setAutoCommit(true);
+            }
+            if (isolationBefore != null) {
+                connection.setTransactionIsolation(isolationBefore);
+            }
+            connection.close();
+        } catch (SQLException | RuntimeException failure) {
+            LOG.warn(
+                    "connection-discarded committed={} cause=\"{}\"", committed, LogText.escaped(failure.getMessage()));
+            broken = true;
+            discard(connection, failure);
+        }
+    }
+
+    /** Whether {@link #close} has found that the connection no longer works. */
+    public boolean isBroken() {
+        return broken;
+    }
+
+    /**
+     * Breaks the connection before it goes back, so that the pool does not lend it again and the database ends its
+     * transaction.
+     */
+    private static void discard(Connection connection, Throwable why) {
+        try {
+            abortIfPossible(connection);
+            connection.close();
+        } catch (SQLException | RuntimeException alsoBroken) {
+            // A driver may throw the same exception again, and none can suppress itself.
+            if (alsoBroken != why) {
+                why.addSuppressed(alsoBroken);
+            }
+        }
+    }
+
+    private static void abortIfPossible(Connection connection) throws SQLException {
+        try {
+            connection.abort(Runnable::run);
+        } catch (SQLFeatureNotSupportedException asOnSpanner) {
+            // Closing is all that is left, and the pool must get its connection back.
+        }
+    }
+}
