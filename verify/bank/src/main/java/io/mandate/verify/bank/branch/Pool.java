@@ -1,8 +1,10 @@
 package io.mandate.verify.bank.branch;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.mandate.verify.bank.plan.Isolation;
 import io.mandate.verify.bank.plan.Server;
 import io.mandate.verify.bank.plan.Setup;
+import io.mandate.verify.bank.plan.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -26,8 +28,15 @@ final class Pool extends HikariDataSource {
     private final Map<Connection, Long> stalledUntilNanos = new ConcurrentHashMap<>();
     private final Server server;
 
+    /**
+     * After a commit that has failed as a conflict, Pgpool-II 4.3 leaves the standby in an aborted transaction, and
+     * refuses the client's next ones. That happens without any guard too.
+     */
+    private final boolean endsStandbysTransaction;
+
     Pool(Setup setup, String url) {
         server = setup.server();
+        endsStandbysTransaction = server == Server.PGPOOL && setup.isolation() == Isolation.SERIALIZABLE;
         setJdbcUrl(url);
         setMaximumPoolSize(SIZE);
         // PgBouncer would give a session's setting to other clients, so there the level is the database's default.
@@ -44,6 +53,9 @@ final class Pool extends HikariDataSource {
         try {
             Connection connection = borrowing.get();
             BORROWED.get().add(connection.unwrap(Connection.class));
+            if (endsStandbysTransaction) {
+                Sql.run(connection, "ROLLBACK");
+            }
             return connection;
         } catch (ExecutionException | InterruptedException failed) {
             throw new SQLException("the pool gave no connection", failed);
