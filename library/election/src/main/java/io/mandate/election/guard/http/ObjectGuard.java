@@ -214,7 +214,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
     }
 
     private WriteOperation writing(Term term, Expected expected, Content content) {
-        requireSize(content, options);
+        options.requireSize(content);
         return changing(
                 term,
                 present -> expected.matches(Optional.ofNullable(present).map(Version::object))
@@ -311,14 +311,5 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
     /** Of the calling thread, because asynchronous steps have no thread of their own. */
     private static RandomGenerator jitter() {
         return () -> ThreadLocalRandom.current().nextLong();
-    }
-
-    static void requireSize(Content content, ObjectGuardOptions options) {
-        if (content.size() > options.contentBytesMax()) {
-            throw new IllegalArgumentException("a content of " + content.size() + " bytes is larger than the "
-                    + options.contentBytesMax()
-                    + " bytes that this guard writes: raise contentBytesMax, or guard a small"
-                    + " object that names the large ones");
-        }
     }
 }

@@ -86,6 +86,14 @@ record ObjectGuardOptions(
         }
     }
 
+    void requireSize(Content content) {
+        if (content.size() > contentBytesMax) {
+            throw new IllegalArgumentException("a content of " + content.size() + " bytes is larger than the "
+                    + contentBytesMax + " bytes that this guard writes: raise contentBytesMax, or guard a small"
+                    + " object that names the large ones");
+        }
+    }
+
     boolean isForS3() {
         return metadataPrefix.toLowerCase(Locale.ROOT).startsWith("x-amz-");
     }

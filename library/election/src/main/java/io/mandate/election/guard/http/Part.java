@@ -36,6 +36,7 @@ enum Part {
             return HttpRequest.newBuilder(object).method("HEAD", HttpRequest.BodyPublishers.noBody());
         }
         String before = object.getRawQuery() == null ? "" : object.getRawQuery() + "&";
-        return HttpRequest.newBuilder(URI.create(ObjectRequest.name(object) + "?" + before + query));
+        return HttpRequest.newBuilder(URI.create(
+                object.getScheme() + "://" + object.getRawAuthority() + object.getRawPath() + "?" + before + query));
     }
 }

@@ -164,7 +164,7 @@ final class WriteOperation
         if (next == null) {
             return new Step.Done<>(new GuardedWrite.Conflict<>(object));
         }
-        ObjectGuard.requireSize(next.content(), options);
+        options.requireSize(next.content());
         String etag = object == null ? null : object.etag();
         Lineage longer = lineage.then(Lineage.id(fence, ids));
         ObjectRequest.Upload upload = new ObjectRequest.Upload(next.content(), next.operations(), fence, longer, etag);
