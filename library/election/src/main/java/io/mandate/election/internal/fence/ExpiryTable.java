@@ -132,8 +132,11 @@ final class ExpiryTable {
         String name = dialect.resource();
         String sql = "SELECT " + name + ", election, token, version FROM " + table + " WHERE " + name + " > ? AND "
                 + name + " < ? AND " + name + " LIKE ? ORDER BY " + name;
-        try (PreparedStatement statement = connection.prepareStatement(sql + dialect.limit(countMax))) {
-            statement.setMaxRows(countMax);
+        String limit = dialect.limit(countMax);
+        try (PreparedStatement statement = connection.prepareStatement(sql + limit)) {
+            if (limit.isEmpty()) {
+                statement.setMaxRows(countMax);
+            }
             statement.setString(1, DUE + digits(0));
             statement.setString(2, DUE + digits(nowMillis));
             statement.setString(3, DUE + "%");

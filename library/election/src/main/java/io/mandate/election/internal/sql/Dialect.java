@@ -5,6 +5,9 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.ZoneOffset;
+import java.util.GregorianCalendar;
+import java.util.TimeZone;
 
 /** The databases whose differences matter to a guard. */
 public enum Dialect {
@@ -62,10 +65,15 @@ public enum Dialect {
                 : "MOD(" + column + ", " + divisor + ")";
     }
 
-    /** The expression for the time. SQL Server's CURRENT_TIMESTAMP has no zone, and would be read in the JVM's. */
+    /**
+     * The expression for the time. The CURRENT_TIMESTAMP of these databases has no zone, and would be read in the
+     * JVM's.
+     */
     public String now() {
         return switch (this) {
             case SQL_SERVER -> "SYSDATETIMEOFFSET()";
+            case MYSQL -> "UNIX_TIMESTAMP() * 1000";
+            case DB2 -> "CURRENT_TIMESTAMP - CURRENT TIMEZONE";
             case SQLITE -> "strftime('%s', 'now') * 1000";
             default -> "CURRENT_TIMESTAMP";
         };
@@ -73,12 +81,25 @@ public enum Dialect {
 
     /** Reads {@link #now}. */
     public long millis(ResultSet row, int column) throws SQLException {
-        return this == SQLITE ? row.getLong(column) : row.getTimestamp(column).getTime();
+        return switch (this) {
+            case MYSQL, SQLITE -> row.getLong(column);
+            case DB2 ->
+                row.getTimestamp(column, new GregorianCalendar(TimeZone.getTimeZone(ZoneOffset.UTC)))
+                        .getTime();
+            default -> row.getTimestamp(column).getTime();
+        };
     }
 
-    /** The end of a query of which only the first rows are read, where the driver does not tell the planner so. */
+    /**
+     * The end of a query of which only the first rows are read; empty where {@link Statement#setMaxRows} is to be used
+     * instead. Never use both: PostgreSQL's driver then leaves a portal open, beside which CockroachDB runs no
+     * statement.
+     */
     public String limit(int rows) {
-        return this == POSTGRESQL || this == MYSQL ? " LIMIT " + rows : "";
+        return switch (this) {
+            case POSTGRESQL, COCKROACHDB, MYSQL, SPANNER, SPANNER_POSTGRESQL -> " LIMIT " + rows;
+            default -> "";
+        };
     }
 
     public RowCount rowCount() {

@@ -1,13 +1,14 @@
 package io.mandate.election.spi.jdbc;
 
+import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
  * Determines the SQLState of a failure, even for drivers that report no state or a misleading state: the drivers of SQL
- * Server, Oracle, Spanner and SQLite. The vendor codes of these drivers overlap, so a code is used only if the
- * exception also identifies its driver.
+ * Server, Oracle, MySQL, MariaDB, Spanner and SQLite. The vendor codes of these drivers overlap, so a code is used only
+ * if the exception also identifies its driver.
  */
 public final class SqlStates {
     private static final String GENERAL = "HY000";
@@ -45,7 +46,27 @@ public final class SqlStates {
                 || OF_SQL_SERVER.matcher(state).matches()) {
             return ofSqlServer(code, state);
         }
-        return message.startsWith(String.format(Locale.ROOT, "ORA-%05d", code)) ? ofOracle(code, state) : state;
+        if (message.startsWith(String.format(Locale.ROOT, "ORA-%05d", code))) {
+            return ofOracle(code, state);
+        }
+        // MariaDB's driver throws the JDK's own exceptions, with the server's state.
+        return state.equals(GENERAL) || isOfConnectorJ(failure) ? ofMySql(code, state) : state;
+    }
+
+    /** The failure of a batch has the driver's exception as its cause. */
+    private static boolean isOfConnectorJ(SQLException failure) {
+        Throwable own = failure instanceof BatchUpdateException ? failure.getCause() : failure;
+        return own != null && own.getClass().getName().startsWith("com.mysql.");
+    }
+
+    private static String ofMySql(int code, String state) {
+        return switch (code) {
+            // With innodb_snapshot_isolation, MariaDB refuses to lock a row that is newer than the snapshot.
+            case 1020 -> CONFLICT;
+            // Connector/J says 40001, although the transaction goes on and keeps its locks.
+            case 1205 -> LOCK_TIMEOUT;
+            default -> state;
+        };
     }
 
     private static String ofSqlServer(int code, String state) {

@@ -2,6 +2,7 @@ package io.mandate.store.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import io.mandate.election.DistributedLock;
 import io.mandate.election.Election;
@@ -20,6 +21,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -112,6 +115,25 @@ abstract class DialectGuardConformance extends GuardConformance<Connection> {
 
         assertThat(guard.once(term(1), "b", connection -> "second")).isEqualTo("first");
         assertThat(guard.once(term(1), "a", connection -> "second")).isEqualTo("second");
+    }
+
+    @Test
+    void anOperationHasTheTrueTimeWhateverTheZoneOfTheServer() throws SQLException {
+        open().once(term(1), "a", connection -> "");
+
+        try (Connection connection = database().getConnection()) {
+            assertRecordedNow(Queries.rows(connection, "SELECT * FROM mandate_operation").stream()
+                    .filter(row -> row.get(0).equals(ledger))
+                    .findAny()
+                    .orElseThrow()
+                    .get(4));
+        }
+    }
+
+    /** The higher bits hold the retention. Two zones differ by a quarter of an hour at least. */
+    static void assertRecordedNow(String recordedMillis) {
+        assertThat(Instant.ofEpochMilli(Long.parseLong(recordedMillis) % (1L << 42)))
+                .isCloseTo(Instant.now(), within(14, ChronoUnit.MINUTES));
     }
 
     @Test

@@ -104,6 +104,10 @@ final class Disguise {
         AtomicInteger rows = new AtomicInteger();
         return Fake.of(PreparedStatement.class, (self, method, arguments) -> {
             String name = method.getName();
+            if (kind == StandIn.COCKROACHDB && name.equals("setMaxRows") && !connection.getAutoCommit()) {
+                // The server fails the next statement, if the query has reached the limit.
+                throw new SQLException("unimplemented: multiple active portals not supported", "0A000");
+            }
             Object answer = call(name.startsWith("execute") ? sql : "", real, method, arguments);
             if (kind != StandIn.SQL_SERVER) {
                 return answer;

@@ -52,6 +52,8 @@ enum StandIn {
                     : sql.replaceAll("NVARCHAR(\\(\\d+\\))(?! COLLATE \\w+_BIN2)", "VARCHAR_IGNORECASE$1")
                             .replaceAll(" COLLATE \\w+", "")
                             .replace("SYSDATETIMEOFFSET()", "CURRENT_TIMESTAMP")
+                            .replace("SAVE TRAN ", "SAVEPOINT ")
+                            .replace("ROLLBACK TRAN ", "ROLLBACK TO SAVEPOINT ")
                             .replaceFirst("(?<=\\d) COMMIT$", "; COMMIT");
         }
 
@@ -67,10 +69,19 @@ enum StandIn {
         }
     },
 
+    /** In a zone far from the JVM's. */
     DB2("DB2/LINUXX8664", "\\bTEXT\\b|IF NOT EXISTS") {
         @Override
         String url() {
             return h2("DB2");
+        }
+
+        @Override
+        String translated(String sql) {
+            return sql.replace(
+                            "CURRENT_TIMESTAMP",
+                            "CAST(FORMATDATETIME(CURRENT_TIMESTAMP, 'yyyy-MM-dd HH:mm:ss', 'en', 'GMT-11:30') AS TIMESTAMP)")
+                    .replace("CURRENT TIMEZONE", "INTERVAL '-11:30' HOUR TO MINUTE");
         }
     },
 
