@@ -109,5 +109,11 @@
       <version>${mssql-jdbc.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.oracle.database.jdbc</groupId>
+      <artifactId>ojdbc11</artifactId>
+      <version>${ojdbc.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -39,6 +39,9 @@ public final class Continuity {
         if (dialect == Dialect.MYSQL) {
             // As text: outside of a transaction MariaDB's driver skips the rollback to a savepoint without an error.
             execute("SAVEPOINT " + SAVEPOINT);
+        } else if (dialect == Dialect.SQL_SERVER) {
+            // Microsoft's driver skips it too: it sends IF @@TRANCOUNT > 0 ROLLBACK TRAN.
+            execute("SAVE TRAN " + SAVEPOINT);
         } else if (connection.getMetaData().supportsSavepoints()) {
             savepoint = connection.setSavepoint();
         }
@@ -98,8 +101,8 @@ public final class Continuity {
                 connection.rollback(savepoint);
                 return true;
             }
-            if (dialect == Dialect.MYSQL) {
-                execute("ROLLBACK TO SAVEPOINT " + SAVEPOINT);
+            if (dialect == Dialect.MYSQL || dialect == Dialect.SQL_SERVER) {
+                execute((dialect == Dialect.MYSQL ? "ROLLBACK TO SAVEPOINT " : "ROLLBACK TRAN ") + SAVEPOINT);
                 return true;
             }
             return false;

@@ -21,8 +21,15 @@ record SqlText(Effect effect, String name) {
         UNKNOWN
     }
 
-    /** After blanks, comments and empty statements. Possessive, so that a long text is read once. */
-    private static final Pattern WORD = Pattern.compile("(?s)(?:[\\s;(]++|--[^\\n]*+|/\\*.*?\\*/)*+([A-Za-z_]++)");
+    /**
+     * A word or another character, after blanks, comments and empty statements. Possessive, so that a long text is read
+     * once.
+     */
+    private static final Pattern WORD =
+            Pattern.compile("(?s)(?:[\\s;(]++|--[^\\n]*+|/\\*.*?\\*/)*+([\\p{L}_][\\p{L}\\w$]*+|.)");
+
+    /** What follows the name of a package, a procedure or a variable, and no keyword of a transaction. */
+    private static final Pattern AFTER_NAME = Pattern.compile("\\s*+[.(:]");
 
     private static final Set<String> HARMLESS = Set.of(
             "SELECT",
@@ -69,7 +76,10 @@ record SqlText(Effect effect, String name) {
                 boolean noise = second.equals("WORK") || second.equals("TRANSACTION");
                 yield !(noise ? words.next() : second).equals("TO");
             }
-            case "BEGIN" -> OF_TRANSACTION.contains(second);
+            case "BEGIN" ->
+                OF_TRANSACTION.contains(second)
+                        && !words.hasReadName()
+                        && !words.next().equals("ATOMIC");
             case "START" -> second.equals("TRANSACTION");
             case "SET" -> second.equals("AUTOCOMMIT") || second.equals("IMPLICIT_TRANSACTIONS");
             case "PREPARE" -> second.equals("TRANSACTION") || second.equals("COMMIT");
@@ -97,14 +107,16 @@ record SqlText(Effect effect, String name) {
 
     /** The words that a text begins with. */
     private static final class Words {
+        private final String sql;
         private final Matcher matcher;
         private int position;
 
         Words(String sql) {
+            this.sql = sql;
             this.matcher = WORD.matcher(sql);
         }
 
-        /** In upper case; empty if something else comes next. */
+        /** In upper case; empty at the end of the text. */
         String next() {
             matcher.region(position, matcher.regionEnd());
             if (!matcher.lookingAt()) {
@@ -112,6 +124,10 @@ record SqlText(Effect effect, String name) {
             }
             position = matcher.end();
             return matcher.group(1).toUpperCase(Locale.ROOT);
+        }
+
+        boolean hasReadName() {
+            return AFTER_NAME.matcher(sql).region(position, sql.length()).lookingAt();
         }
     }
 }

@@ -131,10 +131,10 @@ public final class Identifiers {
         throw noSuch("schema", name, "in " + metaData.getDatabaseProductName(), NO_SUCH_SCHEMA);
     }
 
+    /** Without a pattern: Oracle's driver reports an escape, but does not apply it to the pattern of a schema. */
     private boolean isSchema(String spelling) throws SQLException {
         boolean ofSchemas = metaData.supportsSchemasInDataManipulation();
-        try (ResultSet found =
-                ofSchemas ? metaData.getSchemas(connection.getCatalog(), pattern(spelling)) : metaData.getCatalogs()) {
+        try (ResultSet found = ofSchemas ? metaData.getSchemas(connection.getCatalog(), "%") : metaData.getCatalogs()) {
             while (found.next()) {
                 if (spelling.equals(found.getString(1))) {
                     return true;

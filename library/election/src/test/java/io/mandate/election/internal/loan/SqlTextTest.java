@@ -64,6 +64,22 @@ class SqlTextTest {
     }
 
     @Test
+    void aBlockIsNoTransactionWhateverItBeginsWith() {
+        have(
+                Effect.UNKNOWN,
+                "begin ? := next_invoice(?); end;",
+                "begin :1 := next_invoice(:2); end;",
+                "begin \"BILLING\".\"BILL\"(?); end;",
+                "begin <<again>> bill; end;",
+                "begin übertrag; end;",
+                "begin work.bill(?); end;",
+                "begin read (?); end;",
+                "begin tran2; end;",
+                "BEGIN NOT ATOMIC CALL bill(); END");
+        have(Effect.ENDS_TRANSACTION, "BEGIN NOT DEFERRABLE", "BEGIN TRAN @name", "begin -- a\n", "BEGIN WORK; END");
+    }
+
+    @Test
     @Timeout(30)
     void aLongTextIsReadOnce() {
         have(Effect.UNKNOWN, " ;(-".repeat(100_000), "/*".repeat(200_000));
