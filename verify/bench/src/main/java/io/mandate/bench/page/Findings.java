@@ -41,7 +41,7 @@ public final class Findings {
         facts.put(name, value);
     }
 
-    synchronized Optional<String> fact(String name) {
+    public synchronized Optional<String> fact(String name) {
         return Optional.ofNullable(facts.get(name));
     }
 
@@ -58,7 +58,7 @@ public final class Findings {
         return List.copyOf(notes);
     }
 
-    synchronized Series series(String subject, String quantity) {
+    public synchronized Series series(String subject, String quantity) {
         return new Series(samples.getOrDefault(subject + ": " + quantity, List.of()));
     }
 }
