@@ -172,6 +172,8 @@
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
     <mssql-jdbc.version>13.6.2.jre11</mssql-jdbc.version>
     <ojdbc.version>23.9.0.25.07</ojdbc.version>
+    <flyway.version>11.7.2</flyway.version>
+    <liquibase.version>4.31.1</liquibase.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <dropwizard-metrics.version>4.2.39</dropwizard-metrics.version>
     <snappy.version>1.1.10.12</snappy.version>

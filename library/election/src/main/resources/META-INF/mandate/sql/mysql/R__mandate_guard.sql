@@ -1,5 +1,5 @@
---liquibase formatted sql
---changeset mandate:guard-1
+-- liquibase formatted sql
+-- changeset mandate:guard-1
 CREATE TABLE IF NOT EXISTS mandate_fence (resource VARCHAR(200) NOT NULL PRIMARY KEY, election VARCHAR(256) NOT NULL,
   token BIGINT NOT NULL, version BIGINT NOT NULL) ENGINE=InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
 CREATE TABLE IF NOT EXISTS mandate_operation (resource VARCHAR(200) NOT NULL, operation_id VARCHAR(200) NOT NULL,

@@ -1,0 +1,301 @@
+package io.mandate.store.jdbc;
+
+import static io.mandate.store.jdbc.DialectGuardConformance.term;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.guard.jdbc.Enforcement;
+import io.mandate.election.guard.jdbc.GuardFunctions;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.spi.TermText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import liquibase.ChecksumVersion;
+import liquibase.Liquibase;
+import liquibase.changelog.ChangeLogParameters;
+import liquibase.changelog.ChangeSet;
+import liquibase.database.jvm.JdbcConnection;
+import liquibase.exception.LiquibaseException;
+import liquibase.parser.core.formattedsql.FormattedSqlChangeLogParser;
+import liquibase.resource.DirectoryResourceAccessor;
+import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** All SQL that is shipped or printed, through Flyway and Liquibase on its own database. */
+@Tag("servers")
+class MigrationToolsTest {
+    private static final String RELEASE = "076d16a0";
+
+    private enum Tool {
+        FLYWAY,
+        LIQUIBASE
+    }
+
+    /** The application's migrations. */
+    @TempDir
+    Path migrations;
+
+    @TempDir
+    Path data;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mysql", "mariadb", "h2", "sqlite"})
+    void theFilesMakeTheTablesOrLeaveThemAsTheyAre(String vendor) throws Exception {
+        copy(vendor, getClass().getClassLoader());
+        for (Tool tool : Tool.values()) {
+            String empty = database(vendor);
+            migrate(tool, empty);
+            assertThat(Server.text(empty, "SELECT COUNT(*) FROM mandate_operation"))
+                    .isEqualTo("0");
+            if (!vendor.equals("sqlite")) {
+                assertThat(Server.text(empty, "SELECT COUNT(*) FROM mandate")).isEqualTo("0");
+            }
+            use(vendor, empty);
+
+            String used = database(vendor);
+            guard(used).createTables();
+            use(vendor, used);
+            migrate(tool, used);
+            assertKept(used);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "postgresql, FLYWAY",
+        "h2, FLYWAY",
+        "sqlite, FLYWAY",
+        "postgresql, LIQUIBASE",
+        "mysql, LIQUIBASE",
+        "mariadb, LIQUIBASE",
+        "h2, LIQUIBASE",
+        "sqlite, LIQUIBASE"
+    })
+    void theChecksumsOfTheReleaseStayValid(String vendor, Tool tool) throws Exception {
+        String url = database(vendor);
+        copyReleased(vendor);
+        migrate(tool, url);
+        use(vendor, url);
+
+        copy(vendor, getClass().getClassLoader());
+        if (tool == Tool.FLYWAY) {
+            flyway(url).validate();
+        }
+        migrate(tool, url);
+
+        assertKept(url);
+    }
+
+    /** The release's files begin with "--liquibase", and to MySQL two dashes without a blank are no comment. */
+    @ParameterizedTest
+    @ValueSource(strings = {"mysql", "mariadb"})
+    void aMigrationThatHasFailedWithTheReleaseNeedsARepairAndNothingElse(String vendor) throws Exception {
+        String url = database(vendor);
+        copyReleased(vendor);
+        assertThatThrownBy(flyway(url)::migrate).hasMessageContaining("error in your SQL syntax");
+        copy(vendor, getClass().getClassLoader());
+        assertThatThrownBy(flyway(url)::migrate).hasMessageContaining("repair");
+
+        flyway(url).repair();
+
+        assertThat(flyway(url).migrate().migrationsExecuted).isEqualTo(2);
+        use(vendor, url);
+    }
+
+    /** No test has a server of these, so their files are only parsed. */
+    @ParameterizedTest
+    @CsvSource({"oracle, SQLCODE <> -955", "db2, 42710", "sqlserver, IF OBJECT_ID", "spanner, IF NOT EXISTS"})
+    void theOtherFilesExpectTheirTablesAndKeepLiquibasesChecksums(String vendor, String check) throws Exception {
+        copyReleased(vendor);
+        List<ChangeSet> released = changeSets();
+        copy(vendor, getClass().getClassLoader());
+        List<ChangeSet> present = changeSets();
+
+        assertThat(present).hasSameSizeAs(released).isNotEmpty();
+        for (int i = 0; i < present.size(); i++) {
+            assertThat(present.get(i).getId()).isEqualTo(released.get(i).getId());
+            assertThat(present.get(i).isCheckSumValid(released.get(i).generateCheckSum(ChecksumVersion.latest())))
+                    .isTrue();
+            assertThat(Files.readString(migrations.resolve(present.get(i).getFilePath())))
+                    .contains(check);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"postgresql, POSTGRESQL", "mysql, MYSQL", "mariadb, MYSQL"})
+    void thePrintedFunctionsAreInstalledAndReplaced(String vendor, GuardFunctions functions) throws Exception {
+        for (Tool tool : Tool.values()) {
+            String text = tool == Tool.FLYWAY ? functions.script() : functions.liquibaseChangelog();
+            String url = database(vendor);
+            Files.writeString(migrations.resolve("R__functions.sql"), text);
+            migrate(tool, url);
+            fenceBySql(functions, url, 2);
+
+            // Under another name, both tools run it again: over the tables and the routines.
+            Path second = Files.writeString(migrations.resolve("R__functions_again.sql"), text);
+            migrate(tool, url);
+            Files.delete(second);
+
+            fenceBySql(functions, url, 3);
+            assertThatThrownBy(() -> guard(url).fence(term(2))).isInstanceOf(StaleTokenException.class);
+        }
+    }
+
+    @Test
+    void thePrintedEnforcementIsAppliedWithAndWithoutTheGuardsTables() throws Exception {
+        Files.writeString(
+                migrations.resolve("R__enforce.sql"),
+                Enforcement.on("invoice").resource("invoices").applySql());
+        for (Tool tool : Tool.values()) {
+            for (boolean hasTables : new boolean[] {false, true}) {
+                String url = database("postgresql");
+                Server.execute(url, "CREATE TABLE invoice (id INT)");
+                if (hasTables) {
+                    guard(url).createTables();
+                }
+
+                migrate(tool, url);
+
+                String insert = "INSERT INTO invoice VALUES (1)";
+                assertThatThrownBy(() -> Server.execute(url, insert)).hasMessageContaining("unguarded INSERT");
+                guard(url).update(term(1), connection -> {
+                    Queries.execute(connection, insert);
+                    return "";
+                });
+            }
+        }
+    }
+
+    private static void fenceBySql(GuardFunctions functions, String url, long token) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            connection.setAutoCommit(false);
+            Queries.execute(
+                    connection,
+                    (functions == GuardFunctions.MYSQL ? "CALL" : "SELECT") + " mandate_fence('invoices', '"
+                            + TermText.of(term(token)) + "')");
+            connection.commit();
+        }
+    }
+
+    private static JdbcGuard guard(String url) {
+        return JdbcGuard.on(Server.at(url)).resource("invoices").build();
+    }
+
+    private static void use(String vendor, String url) throws Exception {
+        guard(url).once(term(2), "march", connection -> "billed");
+        if (!vendor.equals("sqlite")) {
+            try (JdbcRecords records = JdbcStore.records(Server.at(url), DialectStoreTest.OPTIONS)) {
+                Answers.write(records, "test/1", "one");
+            }
+        }
+    }
+
+    private static void assertKept(String url) {
+        assertThatThrownBy(() -> guard(url).fence(term(1))).isInstanceOf(StaleTokenException.class);
+        assertThat(guard(url).once(term(2), "march", connection -> "again")).isEqualTo("billed");
+    }
+
+    /** Returns the URL of a new, empty database; on PostgreSQL, of a schema. */
+    private String database(String vendor) throws SQLException {
+        String name = "migrated_" + Long.toHexString(UUID.randomUUID().getMostSignificantBits());
+        return switch (vendor) {
+            case "h2" -> "jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1";
+            case "sqlite" -> "jdbc:sqlite:" + data.resolve(name) + "?synchronous=OFF";
+            case "postgresql" -> {
+                Server.execute(Server.POSTGRESQL.url(), "CREATE SCHEMA " + name);
+                yield Server.POSTGRESQL.url() + "&currentSchema=" + name;
+            }
+            default -> {
+                String url = (vendor.equals("mysql") ? Server.MYSQL : Server.MARIADB).url();
+                Server.execute(url, "CREATE DATABASE " + name);
+                yield url.replace("/mandate?", "/" + name + "?");
+            }
+        };
+    }
+
+    private void copyReleased(String vendor) throws IOException {
+        String builds = Objects.requireNonNull(
+                System.getenv("RELEASED_BUILDS"), "RELEASED_BUILDS is not set: see verify/servers/install");
+        List<URL> jars = new ArrayList<>();
+        for (Path jar : sorted(Path.of(builds, RELEASE, "library"))) {
+            jars.add(jar.toUri().toURL());
+        }
+        try (URLClassLoader release = new URLClassLoader(jars.toArray(URL[]::new), null)) {
+            copy(vendor, release);
+        }
+    }
+
+    private void copy(String vendor, ClassLoader jars) throws IOException {
+        for (String file : List.of("R__mandate_guard.sql", "R__mandate_store.sql")) {
+            try (InputStream text = jars.getResourceAsStream("META-INF/mandate/sql/" + vendor + "/" + file)) {
+                if (text != null) {
+                    Files.write(migrations.resolve(file), text.readAllBytes());
+                }
+            }
+        }
+    }
+
+    private static List<Path> sorted(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.sorted().toList();
+        }
+    }
+
+    /** Without a baseline, Flyway refuses a schema that has tables and no history. */
+    private Flyway flyway(String url) {
+        return Flyway.configure()
+                .dataSource(url, null, null)
+                .locations("filesystem:" + migrations)
+                .baselineOnMigrate(true)
+                .load();
+    }
+
+    private void migrate(Tool tool, String url) throws IOException, SQLException, LiquibaseException {
+        if (tool == Tool.FLYWAY) {
+            flyway(url).migrate();
+            return;
+        }
+        for (Path file : sorted(migrations)) {
+            try (Connection connection = DriverManager.getConnection(url);
+                    Liquibase liquibase = new Liquibase(
+                            file.getFileName().toString(),
+                            new DirectoryResourceAccessor(migrations),
+                            new JdbcConnection(connection))) {
+                // An update skips the checksums if it finds nothing to run.
+                liquibase.validate();
+                liquibase.update();
+            }
+        }
+    }
+
+    private List<ChangeSet> changeSets() throws IOException, LiquibaseException {
+        List<ChangeSet> all = new ArrayList<>();
+        for (Path file : sorted(migrations)) {
+            all.addAll(new FormattedSqlChangeLogParser()
+                    .parse(
+                            file.getFileName().toString(),
+                            new ChangeLogParameters(),
+                            new DirectoryResourceAccessor(migrations))
+                    .getChangeSets());
+        }
+        return all;
+    }
+}
