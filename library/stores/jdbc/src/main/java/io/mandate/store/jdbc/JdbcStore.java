@@ -73,8 +73,8 @@ public final class JdbcStore {
 
     /**
      * Opens a store that makes its own connections to a JDBC URL. Credentials come from the URL, or from the
-     * environment variables that {@link JdbcStoreProvider} describes. On PostgreSQL, this store always listens for
-     * notifications.
+     * environment variables that {@link JdbcStoreProvider} describes. On PostgreSQL, this store listens for
+     * notifications, unless the URL leads to a pooler such as PgBouncer.
      *
      * @throws IllegalArgumentException if no driver accepts the URL
      */

@@ -67,7 +67,9 @@ public final class JdbcStoreProvider implements StoreProvider {
         return new EmulatedLeases(new JdbcRecords(
                 new DriverConnections(opens),
                 new DriverConnections(opens),
-                address.startsWith("jdbc:postgresql:") ? JdbcRecords.Hears.BETWEEN_REQUESTS : JdbcRecords.Hears.NOWHERE,
+                address.startsWith("jdbc:postgresql:")
+                        ? JdbcRecords.Hears.BETWEEN_DIRECT_REQUESTS
+                        : JdbcRecords.Hears.NOWHERE,
                 options,
                 ofPool));
     }

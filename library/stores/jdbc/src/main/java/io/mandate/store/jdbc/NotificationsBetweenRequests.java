@@ -147,7 +147,11 @@ final class NotificationsBetweenRequests implements Listening {
         if (dialect == Dialect.COCKROACHDB && !onlyIfDirect) {
             Notifications.logThatCockroachHasNone();
         }
-        if (dialect != Dialect.POSTGRESQL || (onlyIfDirect && !PostgresDriver.isDirect(connection))) {
+        if (dialect != Dialect.POSTGRESQL) {
+            close();
+        } else if (onlyIfDirect && !PostgresDriver.isDirect(connection)) {
+            LOG.info("notifications-given-up cause=\"a pooler may pass a session that listens on to other clients\""
+                    + " consequence=\"changes are polled\" remedy=\"let the store connect to PostgreSQL directly\"");
             close();
         }
         return !isClosed();

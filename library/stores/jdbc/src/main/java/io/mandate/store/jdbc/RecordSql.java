@@ -1,5 +1,7 @@
 package io.mandate.store.jdbc;
 
+import java.time.Duration;
+
 /**
  * The statements on the table of the records, as one kind of database understands them. The parameters of both writes
  * begin with the new version, content and summary, and the record's name.
@@ -43,18 +45,31 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
     }
 
     /** Also has the timeline as a parameter. Does nothing if there is such a record, or fails with a duplicate key. */
-    String insert() {
+    String insert(Duration limit) {
         String columns = "INSERT INTO " + name() + " (version, content, summary, name) ";
         return !writesNameTimeline()
                 ? columns + "VALUES (?, ?, ?, ?)"
-                : columns + "SELECT ?, ?, ?, ? FROM (SELECT 1 AS one) server WHERE " + timeline
-                        + " = ? ON CONFLICT DO NOTHING";
+                : columns + "SELECT ?, ?, ?, ? FROM (SELECT 1 AS one) server WHERE " + timeline + " = ?"
+                        + lockTimeout(limit) + " ON CONFLICT DO NOTHING";
     }
 
     /** Also has the expected version and the timeline as parameters. */
-    String update() {
+    String update(Duration limit) {
         return "UPDATE " + name() + " SET version = ?, content = ?, summary = ? WHERE name = ? AND version = ?"
-                + (writesNameTimeline() ? " AND " + timeline + " = ?" : "");
+                + (writesNameTimeline() ? " AND " + timeline + " = ?" : "")
+                + lockTimeout(limit);
+    }
+
+    /**
+     * Makes PostgreSQL end a wait for a row by itself. The timeout of a statement is a cancel request, which some
+     * proxies drop, and each retry would then leave another session waiting. The setting ends with the statement's
+     * transaction.
+     */
+    private String lockTimeout(Duration limit) {
+        // A server that only has PostgreSQL's protocol may lack the function.
+        return timeline.contains("set_config(")
+                ? " AND set_config('lock_timeout', '" + RecordTable.seconds(limit) + "s', true) <> ''"
+                : "";
     }
 
     /** What is added to {@link #update}, with the name and the version of the witness as parameters. */

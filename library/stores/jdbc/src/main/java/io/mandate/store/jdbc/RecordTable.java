@@ -128,8 +128,8 @@ final class RecordTable {
     }
 
     private String text(boolean creates, Write write) {
-        String update = sql.update() + (write.witness == null ? "" : sql.witness());
-        return sql.dialect().rowCount().text(creates ? sql.insert() : update) + notification(write.name);
+        String update = sql.update(timeout) + (write.witness == null ? "" : sql.witness());
+        return sql.dialect().rowCount().text(creates ? sql.insert(timeout) : update) + notification(write.name);
     }
 
     private String notification(String name) {
@@ -155,8 +155,13 @@ final class RecordTable {
         PreparedStatement statement = connection.prepareStatement(text);
         // H2 would keep the limit for the whole connection. It has a limit of its own for waits.
         if (dialect != Dialect.H2) {
-            statement.setQueryTimeout(Math.toIntExact(timeout.plusMillis(999).toSeconds()));
+            statement.setQueryTimeout(seconds(timeout));
         }
         return statement;
+    }
+
+    /** Rounded up, so that a request is overdue before the database ends its statement. */
+    static int seconds(Duration timeout) {
+        return Math.toIntExact(timeout.plusMillis(999).toSeconds());
     }
 }

@@ -132,9 +132,12 @@ final class TableOfPool {
             if (leadsElsewhere(url, Objects.requireNonNullElse(server.getURL(), url))) {
                 return Seen.NOTHING;
             }
-            String schema = dialect == Dialect.MYSQL ? connection.getCatalog() : connection.getSchema();
-            String user = String.valueOf(server.getUserName());
-            return new Seen(versions(connection, dialect, table), String.valueOf(schema), user);
+            // Not every pool rolls back, and the application must not get a snapshot or a failed transaction.
+            return new Transactions().run(connection, committing -> {
+                String schema = dialect == Dialect.MYSQL ? committing.getCatalog() : committing.getSchema();
+                String user = String.valueOf(server.getUserName());
+                return new Seen(versions(committing, dialect, table), String.valueOf(schema), user);
+            });
         } catch (IllegalStateException noTarget) {
             // A data source that routes by the caller's thread has none for a store.
             return Seen.NOTHING;
@@ -168,10 +171,14 @@ final class TableOfPool {
             name = name.toLowerCase(Locale.ROOT);
         }
         List<String> schemas = new ArrayList<>();
+        // The name is taken for a pattern, in which an underscore matches any character.
         try (ResultSet tables = server.getTables(null, null, name, null)) {
             while (tables.next()) {
+                String catalog = tables.getString("TABLE_CAT");
                 String schema = tables.getString("TABLE_SCHEM");
-                schemas.add(Objects.requireNonNullElse(schema == null ? tables.getString("TABLE_CAT") : schema, ""));
+                if (name.equalsIgnoreCase(tables.getString("TABLE_NAME"))) {
+                    schemas.add(Objects.requireNonNullElse(schema == null ? catalog : schema, ""));
+                }
             }
         }
         schemas.removeIf(String::isEmpty);

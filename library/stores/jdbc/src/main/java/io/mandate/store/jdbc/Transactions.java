@@ -2,17 +2,17 @@ package io.mandate.store.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes each statement on a pooled connection a transaction of its own that may write and reads what is committed, and
  * leaves the connection as it was. Thread-safe.
  */
 final class Transactions {
-    /** What the pool's connections are like. Not asked each time, since some drivers ask the server. */
-    private record Defaults(boolean readOnly, boolean uncommitted) {}
-
-    private volatile @Nullable Defaults defaults;
+    /**
+     * Whether the last connection that was asked needed no change. Further ones are not asked then, since some drivers
+     * ask the server. What is restored is always the connection's own setting.
+     */
+    private volatile boolean ordinary;
 
     <A> A run(Connection connection, Requests.Request<A> request) throws SQLException {
         if (!connection.getAutoCommit()) {
@@ -27,29 +27,29 @@ final class Transactions {
     }
 
     private <A> A runCommitted(Connection connection, Requests.Request<A> request) throws SQLException {
-        Defaults usual = defaults;
-        if (usual == null) {
-            int isolation = connection.getTransactionIsolation();
-            usual = new Defaults(connection.isReadOnly(), isolation == Connection.TRANSACTION_READ_UNCOMMITTED);
-            defaults = usual;
+        boolean asks = !ordinary;
+        boolean uncommitted = asks && connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
+        boolean readOnly = asks && connection.isReadOnly();
+        if (asks) {
+            ordinary = !uncommitted && !readOnly;
         }
-        if (usual.readOnly) {
+        if (readOnly) {
             connection.setReadOnly(false);
         }
-        if (usual.uncommitted) {
+        if (uncommitted) {
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         }
         try {
             return request.run(connection);
         } catch (SQLException | RuntimeException failure) {
             // The next connection may lead to another server, with other defaults.
-            defaults = null;
+            ordinary = false;
             throw failure;
         } finally {
-            if (usual.uncommitted) {
+            if (uncommitted) {
                 connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
             }
-            if (usual.readOnly) {
+            if (readOnly) {
                 connection.setReadOnly(true);
             }
         }

@@ -1,6 +1,8 @@
 package io.mandate.store.jdbc;
 
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.util.concurrent.Callable;
@@ -20,5 +22,14 @@ final class Fake {
 
     static Connection connection(InvocationHandler behaviour) {
         return of(Connection.class, behaviour);
+    }
+
+    /** Passes a call on, with its own failure. */
+    static Object call(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException thrown) {
+            throw thrown.getCause();
+        }
     }
 }

@@ -3,6 +3,10 @@ package io.mandate.store.jdbc;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
 import io.mandate.election.store.LeaseStore;
@@ -15,12 +19,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Which connections a store uses, and when it lets go of one. */
 @Tag("servers")
@@ -215,6 +221,30 @@ class PostgresConnectionsTest {
             assertThat(notifications.hears()).isFalse();
         } finally {
             requests.close();
+        }
+    }
+
+    @Test
+    void aStoreAtTheUrlOfPgBouncerLeavesNoSessionListening() throws Exception {
+        Logger log = (Logger) LoggerFactory.getLogger(NotificationsBetweenRequests.class);
+        List<String> said = new CopyOnWriteArrayList<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                said.add(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        log.addAppender(appender);
+        log.setLevel(Level.INFO);
+        JdbcOptions options = JdbcOptions.DEFAULT.table("bounced").timeout(Duration.ofSeconds(30));
+        try (LeaseStore store = JdbcStore.open(Server.PGBOUNCER.url(), options)) {
+            store.watch("e/", () -> {});
+
+            eventually("it does without", () -> said.stream().anyMatch(line -> line.contains("a pooler may pass")));
+        } finally {
+            log.setLevel(null);
+            log.detachAppender(appender);
         }
     }
 

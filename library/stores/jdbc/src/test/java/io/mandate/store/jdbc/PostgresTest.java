@@ -2,6 +2,7 @@ package io.mandate.store.jdbc;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.store.LeaseStore;
@@ -10,6 +11,7 @@ import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasStore.VersionedRecord;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -68,6 +70,40 @@ class PostgresTest {
             eventually("no session waits", () -> count("pg_stat_activity WHERE wait_event_type = 'Lock'") == 0);
             assertThat(other.isClosed()).isFalse();
         }
+    }
+
+    /** A statement that ignores its timeout stands for a proxy that drops cancel requests. */
+    @Test
+    @Tag("servers")
+    void aWaitForARowEndsWithoutACancelRequestAndLeavesNoSetting() throws Exception {
+        String url = Server.POSTGRESQL.url();
+        Server.execute(url, Dialect.POSTGRESQL.tableDefinition("uncancelled"));
+        try (Connection real = DriverManager.getConnection(url + "&socketTimeout=20");
+                Connection holder = DriverManager.getConnection(url)) {
+            Connection deaf = Fake.connection(
+                    (self, method, arguments) -> withoutTimeout(real.prepareStatement((String) arguments[0])));
+            RecordSql sql =
+                    new Discovery(OPTIONS.table("uncancelled"), null).of(real).sql();
+            RecordTable table = new RecordTable(sql, Duration.ofSeconds(1), false);
+            String absent = table.read(real, List.of("keys/1")).records().get(0).version();
+            String first = table.write(real, new RecordTable.Write("keys/1", absent, "first", "", null))
+                    .orElseThrow();
+            assertThat(Queries.text(real, "SHOW lock_timeout")).isEqualTo("0");
+            holder.setAutoCommit(false);
+            Queries.execute(holder, "DELETE FROM uncancelled");
+
+            for (String version : List.of(first, absent)) {
+                assertThatThrownBy(() -> table.write(deaf, new RecordTable.Write("keys/1", version, "late", "", null)))
+                        .hasMessageContaining("lock timeout");
+            }
+        }
+    }
+
+    private static PreparedStatement withoutTimeout(PreparedStatement real) {
+        return Fake.of(
+                PreparedStatement.class,
+                (self, method, arguments) ->
+                        method.getName().equals("setQueryTimeout") ? null : Fake.call(real, method, arguments));
     }
 
     @Test

@@ -9,12 +9,15 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The statements for databases that no test here can start; those for the others are tested on their servers. */
 class RecordSqlTest {
+    private static final Duration LIMIT = Duration.ofSeconds(2);
+
     @Test
     void sqlServerHasTextsAsItsDriverSendsThem() {
         assertThat(Dialect.SQL_SERVER.tableDefinition("ops.mandate"))
@@ -43,8 +46,9 @@ class RecordSqlTest {
         RecordSql sql = new RecordSql(Dialect.ORACLE, "mandate", Dialect.ORACLE.role());
 
         assertThat(sql.select(2)).isEqualTo("SELECT '', name, version, content FROM mandate WHERE name IN (?, ?)");
-        assertThat(sql.insert()).isEqualTo("INSERT INTO mandate (version, content, summary, name) VALUES (?, ?, ?, ?)");
-        assertThat(sql.update())
+        assertThat(sql.insert(LIMIT))
+                .isEqualTo("INSERT INTO mandate (version, content, summary, name) VALUES (?, ?, ?, ?)");
+        assertThat(sql.update(LIMIT))
                 .isEqualTo("UPDATE mandate SET version = ?, content = ?, summary = ? WHERE name = ? AND version = ?");
     }
 
@@ -53,7 +57,7 @@ class RecordSqlTest {
     void aServerWithoutTimelinesIsAskedWhetherItIsAStandbyAndForNothingElse() {
         RecordSql sql = new RecordSql(Dialect.POSTGRESQL, "mandate", Dialect.POSTGRESQL.role());
 
-        assertThat(sql.update())
+        assertThat(sql.update(LIMIT))
                 .endsWith(" AND version = ? AND CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE '' END = ?");
     }
 
@@ -101,7 +105,8 @@ class RecordSqlTest {
                 Dialect.class.getResourceAsStream("/META-INF/mandate/sql/" + vendor + "/R__mandate_store.sql")) {
             assertThat(new String(file.readAllBytes(), StandardCharsets.UTF_8))
                     .containsIgnoringWhitespaces(
-                            dialect.tableDefinition("mandate").replace("CREATE TABLE", "") + ";");
+                            dialect.tableDefinition("mandate").replace("CREATE TABLE", "")
+                                    + (dialect == Dialect.ORACLE ? "';" : ";"));
         }
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -91,6 +93,34 @@ class TableOfPoolTest {
 
         assertThat(readAt(Server.POSTGRESQL.url(), down, "alone")).isEqualTo("nothing");
         assertThat(readAt(Server.POSTGRESQL.url(), down, "alone")).isEqualTo("nothing");
+    }
+
+    @Test
+    void aTableWithASimilarNameIsNoReasonToAskThePool() throws Exception {
+        Server.execute(Server.POSTGRESQL.url(), "CREATE TABLE our2locks (id INT)");
+        DataSource down = Fake.source(() -> {
+            throw new SQLException("down");
+        });
+
+        assertThat(readAt(Server.POSTGRESQL.url(), down, "our_locks")).isEqualTo("nothing");
+    }
+
+    /** Tomcat's pool does not roll back by default. */
+    @Test
+    void aPoolWithoutAutoCommitGetsItsConnectionBackOutsideOfATransaction() throws Exception {
+        String url = Server.POSTGRESQL.url();
+        Server.execute(url, "CREATE SCHEMA unseen", Dialect.POSTGRESQL.tableDefinition("unseen.elsewhere"));
+        try (Connection own = DriverManager.getConnection(url);
+                Connection only = DriverManager.getConnection(url)) {
+            only.setAutoCommit(false);
+            DataSource pool = Fake.source(() -> Fake.connection((self, method, arguments) ->
+                    method.getName().equals("close") ? null : Fake.call(only, method, arguments)));
+
+            new TableOfPool(pool, url, "elsewhere").find(own, Dialect.POSTGRESQL);
+
+            assertThat(only.getAutoCommit()).isFalse();
+            assertThat(Queries.text(only, "SELECT 'usable'")).isEqualTo("usable");
+        }
     }
 
     @Test

@@ -50,6 +50,17 @@ class TransactionsTest {
                         "setAutoCommit[false]");
     }
 
+    @Test
+    void theSettingsOfOneConnectionDoNotSpreadToTheNext() throws SQLException {
+        Transactions transactions = new Transactions();
+        run(transactions, connection(true, true, Connection.TRANSACTION_READ_UNCOMMITTED));
+        calls.clear();
+
+        run(transactions, connection(true, false, Connection.TRANSACTION_REPEATABLE_READ));
+
+        assertThat(calls).noneMatch(call -> call.startsWith("set"));
+    }
+
     /** The other questions would cost a round trip each with some drivers. */
     @Test
     void anOrdinaryPoolIsAskedForAutoCommitOnly() throws SQLException {

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.internal.loan.Loan;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
@@ -107,9 +105,9 @@ class VendorDriversTest {
         DatabaseMetaData both = Fake.of(
                 DatabaseMetaData.class,
                 (self, method, arguments) ->
-                        call(asked.contains(method.getName()) ? ofDriver : ofStandIn, method, arguments));
+                        Fake.call(asked.contains(method.getName()) ? ofDriver : ofStandIn, method, arguments));
         return Fake.connection((self, method, arguments) ->
-                method.getName().equals("getMetaData") ? both : call(connection, method, arguments));
+                method.getName().equals("getMetaData") ? both : Fake.call(connection, method, arguments));
     }
 
     /** The driver casts connections and results to its own interfaces. */
@@ -124,18 +122,10 @@ class VendorDriversTest {
 
     private static PreparedStatement asOracles(PreparedStatement statement) {
         return Fake.of(PreparedStatement.class, (self, method, arguments) -> {
-            Object answer = call(statement, method, arguments);
+            Object answer = Fake.call(statement, method, arguments);
             return answer instanceof ResultSet
-                    ? Fake.of(OracleResultSet.class, (rows, asked, with) -> call(answer, asked, with))
+                    ? Fake.of(OracleResultSet.class, (rows, asked, with) -> Fake.call(answer, asked, with))
                     : answer;
         });
-    }
-
-    private static Object call(Object target, Method method, Object[] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException thrown) {
-            throw thrown.getCause();
-        }
     }
 }
