@@ -78,9 +78,8 @@ enum StandIn {
 
         @Override
         String translated(String sql) {
-            return sql.replace(
-                            "CURRENT_TIMESTAMP",
-                            "CAST(FORMATDATETIME(CURRENT_TIMESTAMP, 'yyyy-MM-dd HH:mm:ss', 'en', 'GMT-11:30') AS TIMESTAMP)")
+            String local = "FORMATDATETIME(CURRENT_TIMESTAMP, 'yyyy-MM-dd HH:mm:ss', 'en', 'GMT-11:30')";
+            return sql.replace("CURRENT_TIMESTAMP", "CAST(" + local + " AS TIMESTAMP)")
                     .replace("CURRENT TIMEZONE", "INTERVAL '-11:30' HOUR TO MINUTE");
         }
     },
