@@ -31,6 +31,19 @@ BEGIN
 END
 //
 
+-- The server itself lets users with CONNECTION_ADMIN or SUPER write in spite of read_only.
+DROP PROCEDURE IF EXISTS mandate_internal_require_writable
+//
+CREATE PROCEDURE mandate_internal_require_writable()
+SQL SECURITY INVOKER
+BEGIN
+  IF CONCAT(@@read_only) NOT IN ('0', 'OFF') THEN
+    SIGNAL SQLSTATE '25006' SET MYSQL_ERRNO = 1290,
+      MESSAGE_TEXT = 'the server has read_only set, as a replica or a former primary has: connect to the primary';
+  END IF;
+END
+//
+
 DROP PROCEDURE IF EXISTS mandate_internal_require_name
 //
 CREATE PROCEDURE mandate_internal_require_name(what VARCHAR(20),
@@ -65,7 +78,7 @@ BEGIN
 END
 //
 
--- As FenceVersion.writerOf: 1 if an earlier release has written the version.
+-- As FenceVersion.of: 1 if an earlier release has written the version.
 DROP PROCEDURE IF EXISTS mandate_internal_writer
 //
 CREATE PROCEDURE mandate_internal_writer(bits BIGINT, OUT writer BIGINT)
@@ -130,7 +143,7 @@ BEGIN
 END
 //
 
--- As MySqlEviction: gives the transaction of an earlier term 50 ms, then ends its session. Only between transactions.
+-- As MySqlLook: gives the transaction of an earlier term 50 ms, then ends its session. Only between transactions.
 DROP PROCEDURE IF EXISTS mandate_internal_evict
 //
 CREATE PROCEDURE mandate_internal_evict(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
@@ -163,7 +176,8 @@ looking: BEGIN
     END IF;
     -- A holder's row is uncommitted if it is seen before and after a committed one that differs.
     CALL mandate_internal_look(holder_row, TRUE, its_election, its_token, its_version);
-    IF looks >= 10 AND its_token = held_token AND its_version = held_version AND NOT @@read_only THEN
+    IF looks >= 10 AND its_token = held_token AND its_version = held_version
+        AND CONCAT(@@read_only) IN ('0', 'OFF') THEN
       SET held_by = (held_version >> 16) & 4294967295;
       KILL CONNECTION held_by;
     END IF;
@@ -177,15 +191,19 @@ END
 DROP PROCEDURE IF EXISTS mandate_internal_expiry
 //
 CREATE PROCEDURE mandate_internal_expiry(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
-  own_token BIGINT, lock_millis BIGINT, is_new BOOLEAN, next_version BIGINT)
+  own_token BIGINT, lock_millis BIGINT, is_new BOOLEAN, next_version BIGINT, may_have_snapshot BOOLEAN)
 SQL SECURITY INVOKER
 BEGIN
   DECLARE life_millis BIGINT DEFAULT 604800000;
   DECLARE now_millis BIGINT DEFAULT UNIX_TIMESTAMP() * 1000;
   DECLARE horizon BIGINT;
   IF lock_millis <= now_millis - 30000 THEN
-    -- A locking read sees past the snapshot.
-    SELECT MAX(token) INTO horizon FROM mandate_fence WHERE resource = ' horizon' LOCK IN SHARE MODE;
+    IF may_have_snapshot THEN
+      -- A locking read sees past the snapshot.
+      SELECT MAX(token) INTO horizon FROM mandate_fence WHERE resource = ' horizon' LOCK IN SHARE MODE;
+    ELSE
+      SELECT MAX(token) INTO horizon FROM mandate_fence WHERE resource = ' horizon';
+    END IF;
     IF lock_millis <= horizon THEN
       CALL mandate_internal_fail(1,
         CONCAT('stale term, take the lock again: it is older than fences that were deleted, perhaps that of ', name));
@@ -199,7 +217,7 @@ BEGIN
 END
 //
 
--- Locks the holder's row and the fence, and tags the transaction as MySqlEviction does. A missing fence gets the
+-- Locks the holder's row and the fence, and tags the transaction as MySqlLock does. A missing fence gets the
 -- token 0, which admits every term.
 DROP PROCEDURE IF EXISTS mandate_internal_lock
 //
@@ -226,25 +244,56 @@ BEGIN
 END
 //
 
-DROP PROCEDURE IF EXISTS mandate_internal_pass
+-- As SnapshotCheck: fails if the snapshot lacks a write of an earlier term. The row is locked, and not yet changed.
+DROP PROCEDURE IF EXISTS mandate_internal_require_snapshot
 //
-CREATE PROCEDURE mandate_internal_pass(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
-  term LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin)
+CREATE PROCEDURE mandate_internal_require_snapshot(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
+  last_token BIGINT, last_version BIGINT, is_taken BOOLEAN, lock_millis BIGINT)
 SQL SECURITY INVOKER
 BEGIN
-  DECLARE own_token, own_writer, since, lock_millis, last_token, last_version, last_writer, low, next_version BIGINT;
-  DECLARE own_election, last_election, why, unsafe LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
+  DECLARE seen_token, seen_version BIGINT DEFAULT 0;
+  DECLARE is_recent BOOLEAN;
+  DECLARE message VARCHAR(128) CHARACTER SET utf8mb4;
+  DECLARE CONTINUE HANDLER FOR NOT FOUND BEGIN END;
+  SELECT token, version INTO seen_token, seen_version FROM mandate_fence WHERE resource = name;
+  SET is_recent = seen_token = last_token AND (seen_version = last_version OR NOT is_taken);
+  IF NOT is_recent AND NOT is_taken AND lock_millis = 0 THEN
+    SELECT CAST(election AS SIGNED) = seen_token AND token = last_token AND version = seen_version INTO is_recent
+      FROM mandate_fence WHERE resource = CONCAT(' handover ', LEFT(SHA2(name, 256), 32)) FOR UPDATE;
+  END IF;
+  IF NOT is_recent THEN
+    SET message = LEFT(CONCAT('run the transaction again, with its fences before its reads: its snapshot lacks a write',
+      ' to ', name), 128);
+    SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213, MESSAGE_TEXT = message;
+  END IF;
+END
+//
+
+DROP PROCEDURE IF EXISTS mandate_internal_require_engine
+//
+CREATE PROCEDURE mandate_internal_require_engine()
+SQL SECURITY INVOKER
+BEGIN
+  DECLARE unsafe LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
+  SELECT MIN(table_name) INTO unsafe FROM information_schema.tables WHERE table_schema = DATABASE()
+    AND table_name IN ('mandate_fence', 'mandate_operation')
+    AND LOWER(engine) IN ('myisam', 'mrg_myisam', 'aria', 'memory', 'csv', 'archive', 'blackhole');
+  IF unsafe IS NOT NULL THEN
+    CALL mandate_internal_fail(5, CONCAT('a table has no transactions: run ALTER TABLE ', unsafe, ' ENGINE=InnoDB'));
+  END IF;
+END
+//
+
+-- Locks the rows, and reads the fence.
+DROP PROCEDURE IF EXISTS mandate_internal_read
+//
+CREATE PROCEDURE mandate_internal_read(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
+  term LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, OUT last_token BIGINT, OUT last_version BIGINT,
+  OUT last_writer BIGINT)
+SQL SECURITY INVOKER
+BEGIN
+  DECLARE last_election, why LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
   DECLARE kind INT;
-  DECLARE is_taken BOOLEAN;
-  CALL mandate_internal_require_name('a resource', name);
-  CALL mandate_internal_term(term, own_token, own_writer, since, lock_millis, own_election);
-  BEGIN
-    -- Outside a transaction a savepoint is gone at once.
-    DECLARE EXIT HANDLER FOR 1305 CALL mandate_internal_fail(3,
-      CONCAT('outside a transaction a fence protects nothing: call mandate_begin for ', name));
-    SAVEPOINT mandate_probe;
-    RELEASE SAVEPOINT mandate_probe;
-  END;
   BEGIN
     -- The transaction fails anyway, so it can be given up for a look at the holder. The next try finds the row free.
     DECLARE EXIT HANDLER FOR 1205 BEGIN
@@ -267,20 +316,53 @@ BEGIN
   IF kind <> 0 THEN
     CALL mandate_internal_fail(kind, CONCAT(why, name));
   END IF;
+END
+//
+
+DROP PROCEDURE IF EXISTS mandate_internal_pass
+//
+CREATE PROCEDURE mandate_internal_pass(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
+  term LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, may_have_snapshot BOOLEAN)
+SQL SECURITY INVOKER
+BEGIN
+  DECLARE own_token, own_writer, since, lock_millis, last_token, last_version, last_writer, low, next_version BIGINT;
+  DECLARE own_election LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
+  DECLARE is_taken BOOLEAN;
+  CALL mandate_internal_require_name('a resource', name);
+  CALL mandate_internal_term(term, own_token, own_writer, since, lock_millis, own_election);
+  BEGIN
+    -- Outside a transaction a savepoint is gone at once.
+    DECLARE EXIT HANDLER FOR 1305 CALL mandate_internal_fail(3,
+      CONCAT('outside a transaction a fence protects nothing: call mandate_begin for ', name));
+    SAVEPOINT mandate_probe;
+    RELEASE SAVEPOINT mandate_probe;
+  END;
+  CALL mandate_internal_require_writable();
+  SAVEPOINT mandate_probe;
+  CALL mandate_internal_read(name, term, last_token, last_version, last_writer);
+  SET is_taken = last_token <> own_token OR last_writer <> own_writer;
+  IF is_taken THEN
+    CALL mandate_internal_require_engine();
+  END IF;
+  IF last_token > 0 AND (is_taken OR may_have_snapshot) THEN
+    CALL mandate_internal_require_snapshot(name, last_token, last_version, is_taken, lock_millis);
+    -- If the checks were the transaction's first reads, this ends their snapshot, too old for a later fence.
+    ROLLBACK TO SAVEPOINT mandate_probe;
+    CALL mandate_internal_read(name, term, last_token, last_version, last_writer);
+  END IF;
+  RELEASE SAVEPOINT mandate_probe;
   SET is_taken = last_token <> own_token OR last_writer <> own_writer;
   -- As FenceVersion: every write changes the low bits, and the mark of an enclosing write stays.
   SET low = last_version & 1048575;
   SET low = IF(low >= 524288 AND NOT is_taken, (low & 1048560) | ((low + 1) & 15), (MOD(low >> 4, 32767) + 1) << 4);
   SET next_version = (1 << 62) | ((own_writer >> 25) << 48) | ((own_writer & 33554431) << 20) | low;
   IF is_taken THEN
-    SELECT MIN(table_name) INTO unsafe FROM information_schema.tables WHERE table_schema = DATABASE()
-      AND table_name IN ('mandate_fence', 'mandate_operation')
-      AND LOWER(engine) IN ('myisam', 'mrg_myisam', 'aria', 'memory', 'csv', 'archive', 'blackhole');
-    IF unsafe IS NOT NULL THEN
-      CALL mandate_internal_fail(5, CONCAT('a table has no transactions: run ALTER TABLE ', unsafe, ' ENGINE=InnoDB'));
-    END IF;
-    IF lock_millis > 0 AND (last_token = 0 OR last_writer >> 25 <> own_writer >> 25) THEN
-      CALL mandate_internal_expiry(name, own_token, lock_millis, last_token = 0, next_version);
+    IF lock_millis = 0 THEN
+      INSERT INTO mandate_fence (resource, election, token, version)
+        VALUES (CONCAT(' handover ', LEFT(SHA2(name, 256), 32)), last_token, own_token, last_version)
+        ON DUPLICATE KEY UPDATE election = last_token, token = own_token, version = last_version;
+    ELSEIF last_token = 0 OR last_writer >> 25 <> own_writer >> 25 THEN
+      CALL mandate_internal_expiry(name, own_token, lock_millis, last_token = 0, next_version, may_have_snapshot);
     END IF;
   END IF;
   UPDATE mandate_fence SET election = own_election, token = own_token, version = next_version WHERE resource = name;
@@ -295,7 +377,7 @@ CREATE PROCEDURE mandate_fence(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8m
 SQL SECURITY INVOKER
 BEGIN
   DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN CALL mandate_internal_abort(); RESIGNAL; END;
-  CALL mandate_internal_pass(name, term);
+  CALL mandate_internal_pass(name, term, TRUE);
   SAVEPOINT mandate_fenced;
 END
 //
@@ -308,6 +390,8 @@ CREATE PROCEDURE mandate_begin(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8m
   term LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin)
 SQL SECURITY INVOKER
 BEGIN
+  DECLARE tries INT DEFAULT 0;
+  DECLARE has_passed BOOLEAN DEFAULT FALSE;
   DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN CALL mandate_internal_abort(); RESIGNAL; END;
   BEGIN
     DECLARE EXIT HANDLER FOR 1305 BEGIN END;
@@ -321,8 +405,17 @@ BEGIN
       CONCAT('rolled back an open transaction: end it before mandate_begin, or call mandate_fence in it, for ', name));
     CALL mandate_internal_evict(name, term);
   END;
-  START TRANSACTION;
-  CALL mandate_fence(name, term);
+  REPEAT
+    -- Writers that wait for a new fence deadlock if its creator rolls back. This transaction has nothing to lose.
+    BEGIN
+      DECLARE EXIT HANDLER FOR 1213 IF tries = 10 THEN RESIGNAL; END IF;
+      SET tries = tries + 1;
+      START TRANSACTION;
+      CALL mandate_internal_pass(name, term, FALSE);
+      SET has_passed = TRUE;
+    END;
+  UNTIL has_passed END REPEAT;
+  SAVEPOINT mandate_fenced;
 END
 //
 
@@ -337,12 +430,29 @@ BEGIN
     CALL mandate_internal_fail(3,
       'rolled back: the transaction did not call mandate_begin, or lost its fence by an error; run it from that call');
   END;
+  DECLARE EXIT HANDLER FOR 1290 BEGIN ROLLBACK AND NO CHAIN NO RELEASE; RESIGNAL; END;
   RELEASE SAVEPOINT mandate_fenced;
+  CALL mandate_internal_require_writable();
   COMMIT AND NO CHAIN NO RELEASE;
 END
 //
 
--- As OperationTable.purge, but only for operations with the caller's own retention.
+-- As MySqlOperations: reads the first operation between two numbers as last committed, and locks no gap beyond it.
+DROP PROCEDURE IF EXISTS mandate_internal_next
+//
+CREATE PROCEDURE mandate_internal_next(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, above BIGINT, below BIGINT,
+  OUT its_number BIGINT, OUT its_millis BIGINT, OUT its_id LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin)
+SQL SECURITY INVOKER
+BEGIN
+  SELECT n.operation_number, o.recorded_millis, o.operation_id INTO its_number, its_millis, its_id
+    FROM mandate_operation n IGNORE INDEX (PRIMARY) STRAIGHT_JOIN mandate_operation o FORCE INDEX (PRIMARY)
+      ON o.resource = n.resource AND o.operation_id = n.operation_id
+    WHERE n.resource = name AND n.operation_number > above AND n.operation_number < below
+    ORDER BY n.operation_number LIMIT 1 FOR UPDATE;
+END
+//
+
+-- As OperationPurge, but only for operations with the caller's own retention. It deletes by primary key.
 DROP PROCEDURE IF EXISTS mandate_internal_purge
 //
 CREATE PROCEDURE mandate_internal_purge(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
@@ -350,22 +460,63 @@ CREATE PROCEDURE mandate_internal_purge(name LONGTEXT CHARACTER SET utf8mb4 COLL
 SQL SECURITY INVOKER
 BEGIN
   DECLARE times BIGINT DEFAULT 1 << 42;
-  DECLARE oldest, oldest_millis, place BIGINT;
-  DECLARE EXIT HANDLER FOR 1142
-    SIGNAL SQLSTATE '01000' SET MESSAGE_TEXT = 'table mandate_operation grows: GRANT DELETE on it to this user';
-  SELECT operation_number, recorded_millis INTO oldest, oldest_millis FROM mandate_operation WHERE resource = name
-    ORDER BY operation_number LIMIT 1;
-  IF oldest <= latest - 100000 OR MOD(oldest_millis, times) < before_millis THEN
-    IF oldest_millis DIV times <> base DIV times AND latest - oldest > 100 THEN
+  DECLARE place, its_millis, stop BIGINT;
+  DECLARE its_id LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
+  CALL mandate_internal_next(name, 0, latest + 1, place, its_millis, its_id);
+  IF place <= latest - 100000 OR MOD(its_millis, times) < before_millis THEN
+    IF its_millis DIV times <> base DIV times AND latest - place > 100 THEN
       -- No index finds our operations behind those with another retention, so each purge tries another place.
-      SET place = oldest + FLOOR(RAND() * (latest - oldest));
-      SELECT MIN(operation_number) INTO oldest FROM mandate_operation
-        WHERE resource = name AND operation_number >= place;
+      CALL mandate_internal_next(name, place - 1 + FLOOR(RAND() * (latest - place)), latest + 1, place, its_millis,
+        its_id);
     END IF;
-    DELETE FROM mandate_operation WHERE resource = name AND operation_number BETWEEN oldest AND oldest + 99
-      AND recorded_millis BETWEEN base AND base + times - 1
-      AND (operation_number <= latest - 100000 OR recorded_millis < base + before_millis);
+    SET stop = LEAST(place + 100, latest);
+    WHILE place < stop DO
+      IF its_millis DIV times = base DIV times THEN
+        IF place <= latest - 100000 OR its_millis < base + before_millis THEN
+          DELETE FROM mandate_operation WHERE resource = name AND operation_id = its_id;
+        ELSE
+          SET stop = place;
+        END IF;
+      END IF;
+      CALL mandate_internal_next(name, place, latest + 1, place, its_millis, its_id);
+    END WHILE;
   END IF;
+END
+//
+
+-- As MySqlOperations.find: two temporary rows keep the locks of the reads within the resource. The latest number is
+-- NULL if the operation was done before, and 0 if the resource has none.
+DROP PROCEDURE IF EXISTS mandate_internal_latest
+//
+CREATE PROCEDURE mandate_internal_latest(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
+  operation LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, OUT latest BIGINT)
+SQL SECURITY INVOKER
+BEGIN
+  DECLARE pair BIGINT DEFAULT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(6));
+  DECLARE lower_number BIGINT DEFAULT pair - 9223372036854775807;
+  DECLARE upper_number BIGINT DEFAULT 9223372036854775807 - pair;
+  DECLARE its_millis BIGINT;
+  DECLARE its_id LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
+  DECLARE EXIT HANDLER FOR 1062 BEGIN
+    SELECT MIN(operation_id) INTO its_id FROM mandate_operation WHERE resource = name AND operation_id = operation
+      FOR UPDATE;
+    IF NOT its_id <=> operation THEN
+      CALL mandate_internal_fail(5,
+        CONCAT('give mandate_operation the collation utf8mb4_bin: it takes another operation for ', operation));
+    END IF;
+  END;
+  INSERT INTO mandate_operation (resource, operation_id, operation_number, token, recorded_millis, result)
+    VALUES (name, operation, lower_number, 0, 0, ''), (name, ' bracket', upper_number, 0, 0, '');
+  CALL mandate_internal_next(name, lower_number, upper_number + 1, latest, its_millis, its_id);
+  IF latest = upper_number THEN
+    SET latest = 0;
+  ELSE
+    SELECT operation_number INTO latest FROM mandate_operation IGNORE INDEX (PRIMARY) WHERE resource = name
+      AND operation_number > lower_number AND operation_number < upper_number
+      ORDER BY operation_number DESC LIMIT 1 FOR UPDATE;
+  END IF;
+  DELETE FROM mandate_operation WHERE resource = name AND operation_id = ' bracket';
+  DELETE FROM mandate_operation WHERE resource = name AND operation_id = operation;
 END
 //
 
@@ -379,24 +530,39 @@ SQL SECURITY INVOKER
 BEGIN
   DECLARE now_millis BIGINT DEFAULT UNIX_TIMESTAMP() * 1000;
   DECLARE base, latest BIGINT;
+  DECLARE may_delete BOOLEAN DEFAULT TRUE;
   DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN CALL mandate_internal_abort(); RESIGNAL; END;
   CALL mandate_internal_require_name('an operation id', operation);
   IF days IS NULL OR days NOT BETWEEN 1 AND 3653 THEN
     CALL mandate_internal_fail(4, CONCAT('choose a retention of 1 to 3653 days, not ', QUOTE(days)));
   END IF;
-  CALL mandate_internal_pass(name, term);
-  SELECT COUNT(*) = 0 INTO is_first FROM mandate_operation WHERE resource = name AND operation_id = operation;
+  CALL mandate_internal_pass(name, term, TRUE);
+  BEGIN
+    DECLARE EXIT HANDLER FOR 1142 SET may_delete = FALSE;
+    DELETE FROM mandate_operation WHERE resource = name AND 1 = 0;
+  END;
+  IF may_delete THEN
+    CALL mandate_internal_latest(name, operation, latest);
+  ELSE
+    SELECT COUNT(*) = 0 INTO is_first FROM mandate_operation WHERE resource = name AND operation_id = operation;
+    SELECT IF(is_first, COALESCE(MAX(operation_number), 0), NULL) INTO latest FROM mandate_operation
+      WHERE resource = name;
+  END IF;
+  SET is_first = latest IS NOT NULL, latest = latest + 1;
   IF is_first THEN BEGIN
-    -- The keys catch what the snapshot does not show.
+    -- Without the right to delete, the reads above came from the snapshot, and the keys catch what it lacks.
     DECLARE EXIT HANDLER FOR 1062 SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213, MESSAGE_TEXT =
       'run the transaction again, and read nothing before the fence; mandate_operation needs the collation utf8mb4_bin';
     -- As Retention.base: the index of the age, and 330 for 100,000 operations.
     SET base = (IF(days < 6, 236 + 24 * days, 351 + days) * 512 + 330) << 42;
-    SELECT COALESCE(MAX(operation_number), 0) + 1 INTO latest FROM mandate_operation WHERE resource = name;
     INSERT INTO mandate_operation (resource, operation_id, operation_number, token, recorded_millis, result)
       VALUES (name, operation, latest, CAST(SUBSTRING_INDEX(SUBSTRING_INDEX(term, '.', 2), '.', -1) AS SIGNED),
         base + now_millis, '');
-    CALL mandate_internal_purge(name, base, now_millis - days * 86400000, latest);
+    IF may_delete THEN
+      CALL mandate_internal_purge(name, base, now_millis - days * 86400000, latest);
+    ELSE
+      SIGNAL SQLSTATE '01000' SET MESSAGE_TEXT = 'table mandate_operation grows: GRANT DELETE on it to this user';
+    END IF;
   END; END IF;
 END
 //
@@ -415,7 +581,7 @@ BEGIN
   IF LENGTH(given) > 4096 THEN
     CALL mandate_internal_fail(4, CONCAT_WS(' ', 'record a result of at most 4096 bytes of UTF-8 for', operation));
   END IF;
-  CALL mandate_internal_pass(name, term);
+  CALL mandate_internal_pass(name, term, TRUE);
   SELECT COUNT(*) INTO begun FROM mandate_operation WHERE resource = name AND operation_id = operation
     AND token = CAST(SUBSTRING_INDEX(SUBSTRING_INDEX(term, '.', 2), '.', -1) AS SIGNED) AND LENGTH(result) = 0;
   IF begun = 0 THEN

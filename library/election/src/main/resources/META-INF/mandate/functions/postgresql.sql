@@ -32,7 +32,7 @@ BEGIN
 END $$
 //
 
--- As FenceVersion.writerOf: 1 if an earlier release has written the version.
+-- As FenceVersion.of: 1 if an earlier release has written the version.
 CREATE OR REPLACE FUNCTION mandate_internal_writer(version bigint) RETURNS bigint
 LANGUAGE sql IMMUTABLE AS $$
   SELECT CASE WHEN version >> 62 = 1 AND (version >> 45) & 7 = 0
@@ -76,6 +76,49 @@ BEGIN
 END $$
 //
 
+-- As PostgresTag: the upper halves of the keys of a tag.
+CREATE OR REPLACE FUNCTION mandate_internal_keys(name text) RETURNS bigint[] LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+  hash text := encode(sha256(convert_to(name, 'UTF8')), 'hex');
+BEGIN
+  RETURN ARRAY[('x' || substr(hash, 1, 8))::bit(32)::bigint & -4,
+    (('x' || substr(hash, 9, 8))::bit(32)::bigint & -4) + 1, (('x' || substr(hash, 17, 8))::bit(32)::bigint & -4) + 2];
+END $$
+//
+
+-- As TagBudget: a transaction tags its first 8 resources, then the batches of its first 4 terms, and then nothing.
+CREATE OR REPLACE FUNCTION mandate_internal_tag(tag bigint[], own record, origin bigint) RETURNS void
+LANGUAGE plpgsql AS $$
+DECLARE
+  taken text[] := string_to_array(coalesce(current_setting('mandate.tags', true), ''), ' ');
+BEGIN
+  IF cardinality(taken) >= 8 THEN
+    tag := mandate_internal_keys(' batch ' || own.election);
+  END IF;
+  IF cardinality(taken) < 12 AND tag[1] || ':' || own.token <> ALL (taken) THEN
+    PERFORM set_config('mandate.tags', array_to_string(taken || (tag[1] || ':' || own.token), ' '), true);
+  ELSIF tag[1] || ':' || own.token <> ALL (taken) THEN
+    RETURN;
+  END IF;
+  PERFORM pg_try_advisory_xact_lock_shared((tag[1] << 32) | (own.token >> 32)),
+    pg_try_advisory_xact_lock_shared((tag[2] << 32) | (own.token & 4294967295)),
+    pg_try_advisory_xact_lock_shared((tag[3] << 32) | origin), pg_try_advisory_xact_lock_shared((tag[1] + 3) << 32);
+END $$
+//
+
+-- Whether another transaction has a tag. The exception releases the exclusive locks.
+CREATE OR REPLACE FUNCTION mandate_internal_is_tagged(tag bigint[], own record) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+  is_free boolean;
+BEGIN
+  is_free := pg_try_advisory_xact_lock((tag[1] + 3) << 32)
+    AND pg_try_advisory_xact_lock((tag[1] << 32) | (own.token >> 32));
+  RAISE SQLSTATE 'MN999';
+EXCEPTION WHEN SQLSTATE 'MN999' OR insufficient_privilege THEN
+  RETURN is_free IS NOT TRUE;
+END $$
+//
+
 -- As PostgresEviction: gives the tagged transactions of earlier terms 50 ms, then ends their sessions.
 CREATE OR REPLACE FUNCTION mandate_internal_evict(resource text, own record, tag bigint[], own_origin bigint)
 RETURNS void LANGUAGE plpgsql AS $$
@@ -102,6 +145,11 @@ BEGIN
       CONTINUE WHEN other.token >= own.token OR mandate_internal_refusal(own,
         CASE WHEN other.origin >> 14 = own_origin >> 14 THEN own.election ELSE coalesce(own.former[1], ' ') END,
         other.token, (other.origin & 16383) << 25) IS NOT NULL;
+      IF EXISTS (SELECT FROM mandate_fence f WHERE f.resource = ' pgpool') THEN
+        RAISE WARNING 'the transaction of the stale token % blocks %, and is not ended behind Pgpool-II', other.token,
+          resource USING HINT = 'Set idle_in_transaction_session_timeout, which Pgpool-II tolerates.';
+        RETURN;
+      END IF;
       is_waiting := is_waiting OR clock_timestamp() < grace_end;
       CONTINUE WHEN is_waiting;
       BEGIN
@@ -123,34 +171,52 @@ EXCEPTION WHEN insufficient_privilege THEN
 END $$
 //
 
--- Tags the transaction as PostgresEviction does, and locks the row. A missing one gets the token 0, which admits all.
+-- Whether another transaction is inserting a fence. If none is, the fence exists afterwards.
+CREATE OR REPLACE FUNCTION mandate_internal_is_being_made(name text, own record) RETURNS boolean
+LANGUAGE plpgsql SET lock_timeout = '50ms' AS $$
+BEGIN
+  INSERT INTO mandate_fence (resource, election, token, version) VALUES (name, own.election, 0, 0)
+    ON CONFLICT DO NOTHING;
+  RETURN false;
+EXCEPTION WHEN lock_not_available THEN
+  RETURN true;
+END $$
+//
+
+-- As PostgresLock: tags the transaction, and locks the row. A missing one gets the token 0, which admits all.
 CREATE OR REPLACE FUNCTION mandate_internal_lock(name text, own record) RETURNS record
 LANGUAGE plpgsql AS $$
 DECLARE
-  hash text := encode(sha256(convert_to(name, 'UTF8')), 'hex');
-  tag bigint[] := ARRAY[('x' || substr(hash, 1, 8))::bit(32)::bigint & -4,
-    (('x' || substr(hash, 9, 8))::bit(32)::bigint & -4) + 1, (('x' || substr(hash, 17, 8))::bit(32)::bigint & -4) + 2];
+  tag bigint[] := mandate_internal_keys(name);
   origin bigint := ((own.election_hash * 2654435769::numeric % 4294967296)::bigint & -16384) | (own.writer >> 25);
   timeout text := current_setting('lock_timeout');
+  batch bigint[];
   fence record;
+  is_held boolean;
 BEGIN
-  PERFORM pg_try_advisory_xact_lock_shared((tag[1] << 32) | (own.token >> 32)),
-    pg_try_advisory_xact_lock_shared((tag[2] << 32) | (own.token & 4294967295)),
-    pg_try_advisory_xact_lock_shared((tag[3] << 32) | origin);
+  PERFORM mandate_internal_tag(tag, own, origin);
   SELECT election, token, version INTO fence FROM mandate_fence WHERE resource = name FOR NO KEY UPDATE SKIP LOCKED;
   IF FOUND THEN
     RETURN fence;
   END IF;
   PERFORM set_config('lock_timeout', CASE WHEN timeout::interval BETWEEN '1 ms' AND '10 s' THEN timeout ELSE '10s' END,
     true);
+  batch := mandate_internal_keys(' batch ' || own.election);
   -- A round fails only if a purge deletes the row meanwhile.
   FOR round IN 1..4 LOOP
     -- A term that the committed row refuses neither waits nor ends a session.
     SELECT election, token, version INTO fence FROM mandate_fence WHERE resource = name;
-    IF FOUND THEN
+    is_held := FOUND;
+    IF is_held THEN
       PERFORM mandate_internal_admit(name, own, fence);
     END IF;
-    PERFORM mandate_internal_evict(name, own, tag, origin);
+    IF is_held OR mandate_internal_is_tagged(tag, own) THEN
+      PERFORM mandate_internal_evict(name, own, tag, origin);
+    END IF;
+    -- A batch does not tell its resources, and is ended only if it is in the way.
+    IF is_held OR (mandate_internal_is_tagged(batch, own) AND mandate_internal_is_being_made(name, own)) THEN
+      PERFORM mandate_internal_evict(name, own, batch, origin);
+    END IF;
     IF fence.token IS NULL THEN
       INSERT INTO mandate_fence (resource, election, token, version) VALUES (name, own.election, 0, 0)
         ON CONFLICT DO NOTHING;
@@ -174,10 +240,15 @@ DECLARE
   now_millis bigint := extract(epoch FROM clock_timestamp()) * 1000;
 BEGIN
   IF own.lock_millis <= now_millis - 30000 THEN
-    -- Only a write sees past a snapshot.
     IF current_setting('transaction_isolation') IN ('repeatable read', 'serializable') THEN
-      INSERT INTO mandate_fence AS f (resource, election, token, version) VALUES (' horizon', '-', 0, 0)
-        ON CONFLICT (resource) DO UPDATE SET version = f.version + 1;
+      -- Only a write fails on an old snapshot. The exception undoes it, and so releases the row that all share.
+      BEGIN
+        INSERT INTO mandate_fence AS f (resource, election, token, version) VALUES (' horizon', '-', 0, 0)
+          ON CONFLICT (resource) DO UPDATE SET version = f.version + 1;
+        RAISE SQLSTATE 'MN999';
+      EXCEPTION WHEN SQLSTATE 'MN999' THEN
+        NULL;
+      END;
     END IF;
     IF EXISTS (SELECT FROM mandate_fence WHERE resource = ' horizon' AND token >= own.lock_millis) THEN
       RAISE EXCEPTION 'write to % refused: lock % was taken at %, and a later fence may have been deleted',
@@ -246,7 +317,7 @@ BEGIN
 END $$
 //
 
--- As OperationTable.purge, but only for operations with the caller's own retention.
+-- As OperationPurge, but only for operations with the caller's own retention.
 CREATE OR REPLACE FUNCTION mandate_internal_purge(name text, base bigint, before_millis bigint, latest bigint)
 RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
@@ -266,10 +337,12 @@ BEGIN
   IF oldest.recorded_millis / times <> base / times AND latest - start > 100 THEN
     -- No index finds our operations behind those with another retention, so each purge tries another place.
     start := start + floor(random() * (latest - start))::bigint;
-    SELECT min(operation_number) INTO start FROM mandate_operation WHERE resource = name AND operation_number >= start;
+    SELECT operation_number INTO start FROM mandate_operation WHERE resource = name AND operation_number >= start
+      ORDER BY operation_number LIMIT 1;
   END IF;
-  DELETE FROM mandate_operation WHERE resource = name AND operation_number BETWEEN start AND start + 99
-    AND recorded_millis BETWEEN base AND base + times - 1
+  DELETE FROM mandate_operation WHERE ctid = ANY (ARRAY(SELECT ctid FROM mandate_operation WHERE resource = name
+      AND operation_number BETWEEN start AND start + 99 ORDER BY operation_number LIMIT 100))
+    AND resource || '' = name AND recorded_millis BETWEEN base AND base + times - 1
     AND (operation_number <= latest - 100000 OR recorded_millis < base + before_millis);
 END $$
 //
@@ -290,8 +363,10 @@ BEGIN
       USING ERRCODE = 'MN004', HINT = 'Say how long after the operation a repetition may come.';
   END IF;
   PERFORM mandate_fence(name, term);
-  SELECT o.resource, o.operation_id INTO done FROM mandate_operation o
-    WHERE o.resource = name AND o.operation_id = operation;
+  -- As OperationTable: an order with a limit leaves a reused plan only the right index.
+  SELECT * INTO done FROM (SELECT o.resource, o.operation_id FROM mandate_operation o
+    WHERE o.resource = name AND o.operation_id >= operation ORDER BY o.operation_id LIMIT 1) later
+    WHERE later.operation_id = operation;
   IF FOUND THEN
     IF convert_to(done.resource || chr(10) || done.operation_id, 'UTF8')
         <> convert_to(name || chr(10) || operation, 'UTF8') THEN
@@ -302,7 +377,8 @@ BEGIN
   END IF;
   -- As Retention.base: the index of the age, and 330 for 100,000 operations.
   base := ((CASE WHEN days < 6 THEN 236 + 24 * days ELSE 351 + days END)::bigint * 512 + 330) << 42;
-  SELECT coalesce(max(o.operation_number), 0) + 1 INTO latest FROM mandate_operation o WHERE o.resource = name;
+  latest := coalesce((SELECT o.operation_number FROM mandate_operation o WHERE o.resource = name
+    ORDER BY o.operation_number DESC LIMIT 1), 0) + 1;
   INSERT INTO mandate_operation (resource, operation_id, operation_number, token, recorded_millis, result)
     VALUES (name, operation, latest, split_part(term, '.', 2)::bigint, base + now_millis, '');
   PERFORM mandate_internal_purge(name, base, now_millis - days * 86400000::bigint, latest);
@@ -322,7 +398,9 @@ BEGIN
       USING ERRCODE = 'MN004', HINT = 'Keep it in the resource, and record its name.';
   END IF;
   PERFORM mandate_fence(name, term);
-  UPDATE mandate_operation o SET result = given WHERE o.resource = name AND o.operation_id = operation
+  UPDATE mandate_operation o SET result = given WHERE o.ctid = (SELECT n.ctid FROM mandate_operation n
+      WHERE n.resource = name AND n.operation_id >= operation ORDER BY n.operation_id LIMIT 1)
+    AND o.resource || '' = name AND o.operation_id || '' = operation
     AND o.token = split_part(term, '.', 2)::bigint AND o.result = '';
   IF NOT FOUND THEN
     RAISE EXCEPTION 'operation % of % was not begun by this term, or has a result', operation, name

@@ -4,7 +4,7 @@ import io.mandate.election.Term;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.internal.fence.Fencing;
-import io.mandate.election.internal.fence.Mark;
+import io.mandate.election.internal.fence.Passage;
 import io.mandate.election.internal.loan.Loan;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.Transaction;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Attempt {
     /** What a write does under the fence. */
     interface Step<T extends @Nullable Object> {
-        T run(Attempt attempt) throws Exception;
+        T run(Attempt attempt, Passage passage) throws Exception;
     }
 
     private final Transaction transaction;
@@ -62,11 +62,11 @@ final class Attempt {
 
     /** Returns if it was written. Every exception but {@link OutcomeUnknownException} says that it was not. */
     <T extends @Nullable Object> T run(Step<T> step) throws Exception {
-        Mark mark = fence.advanceAndMark(connection(), term);
+        Passage passage = fence.advanceAndMark(transaction, term);
         try {
-            T result = step.run(this);
+            T result = step.run(this, passage);
             term.requireValid(Duration.ZERO);
-            requireWhole(mark);
+            requireWhole(passage);
             commit();
             return result;
         } catch (OutcomeUnknownException unknown) {
@@ -76,11 +76,11 @@ final class Attempt {
         }
     }
 
-    private void requireWhole(Mark mark) throws SQLException {
+    private void requireWhole(Passage passage) throws SQLException {
         // A mark that the work has committed survives a later rollback, and so proves nothing about it.
         boolean markMayDeceive = loan.continuity().isInDoubt() && loan.hasLostAConflict();
         boolean mayHaveLostLock = loan.continuity().isInDoubt() || loan.failure() != null;
-        if (markMayDeceive || !fence.unmark(connection(), term, mark, mayHaveLostLock)) {
+        if (markMayDeceive || !fence.unmark(connection(), passage, mayHaveLostLock)) {
             throw rolledBack(loan.failure());
         }
         term.requireValid(Duration.ZERO);

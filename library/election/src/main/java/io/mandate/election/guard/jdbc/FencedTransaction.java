@@ -6,8 +6,8 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.internal.fence.Fencing;
-import io.mandate.election.internal.fence.Mark;
-import io.mandate.election.internal.fence.OperationTable;
+import io.mandate.election.internal.fence.Operations;
+import io.mandate.election.internal.fence.Passage;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -32,19 +32,19 @@ public final class FencedTransaction {
     private final Term term;
     private final String resource;
     private final Fencing fence;
-    private final OperationTable operations;
-    private final Mark mark;
+    private final Operations operations;
+    private final Passage passage;
     private boolean confirmed;
 
     /** Fences the connection's transaction. */
-    FencedTransaction(Connection connection, Term term, String resource, Fencing fence, OperationTable operations)
+    FencedTransaction(Connection connection, Term term, String resource, Fencing fence, Operations operations)
             throws SQLException {
         this.connection = connection;
         this.term = term;
         this.resource = resource;
         this.fence = fence;
         this.operations = operations;
-        this.mark = fence.enter(connection, term);
+        this.passage = fence.enter(connection, term);
     }
 
     /**
@@ -60,7 +60,7 @@ public final class FencedTransaction {
         Guard.requireName("operation id", operationId);
         requireUnconfirmed();
         try {
-            return operations.unlessDone(connection, term, operationId, operation);
+            return operations.unlessDone(connection, passage, operationId, operation);
         } catch (SQLException ofDatabase) {
             throw ofDatabase;
         } catch (Exception ofWork) {
@@ -81,7 +81,7 @@ public final class FencedTransaction {
     public void confirm() throws SQLException {
         requireUnconfirmed();
         confirmed = true;
-        if (connection.getAutoCommit() || !fence.unmark(connection, term, mark, true)) {
+        if (connection.getAutoCommit() || !fence.unmark(connection, passage, true)) {
             throw new OutcomeUnknownException(
                     resource,
                     "the fence was lost before the commit: the database rolled back after an error that was caught,"

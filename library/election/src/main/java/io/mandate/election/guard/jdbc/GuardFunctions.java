@@ -71,6 +71,8 @@ public enum GuardFunctions {
                 functions.create(transaction.connection());
                 transaction.commit();
             }
+            // A guard sees whether its connections come through Pgpool-II, and leaves a note for the functions.
+            JdbcGuard.on(dataSource).resource("any").build().createTables();
         } catch (SQLException failure) {
             throw new GuardException("the guard's functions were not installed: " + failure.getMessage(), failure);
         }

@@ -11,7 +11,7 @@ import io.mandate.election.internal.fence.FencePurge;
 import io.mandate.election.internal.fence.Fencing;
 import io.mandate.election.internal.fence.GuardSchema;
 import io.mandate.election.internal.fence.JdbcGuardOptions;
-import io.mandate.election.internal.fence.OperationTable;
+import io.mandate.election.internal.fence.Operations;
 import io.mandate.election.internal.fence.TableCreation;
 import io.mandate.election.internal.loan.LentObject;
 import io.mandate.election.internal.sql.SqlFailures;
@@ -93,7 +93,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     private final JdbcGuardOptions options;
     private final GuardSchema schema;
     private final Fencing fence;
-    private final OperationTable operations;
+    private final Operations operations;
     private final Writers writers = new Writers();
 
     static {
@@ -105,7 +105,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         this.options = options;
         this.schema = new GuardSchema(options.schema());
         this.fence = new Fencing(dataSource, options, schema);
-        this.operations = new OperationTable(options, schema);
+        this.operations = new Operations(options, schema);
     }
 
     /** Returns a builder for a guard on this database. All candidates must use the same database. */
@@ -126,9 +126,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     public void createTables() {
         try {
             new TableCreation(dataSource, schema).run();
-            try (Transaction reading = Transaction.begin(dataSource, null)) {
-                fence.prepare(reading.connection());
-            }
+            fence.prepare();
         } catch (SQLException failure) {
             throw new GuardException(
                     "the tables of the guard of " + options.resource() + " could not be created: "
@@ -150,7 +148,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      */
     @Override
     public <T extends @Nullable Object> T update(Term term, GuardedWork<Connection, T> work) {
-        return exclusively(term, attempt -> attempt.lend(work));
+        return exclusively(term, (attempt, passage) -> attempt.lend(work));
     }
 
     /**
@@ -164,8 +162,8 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         Guard.requireName("operation id", operationId);
         return exclusively(
                 term,
-                attempt ->
-                        operations.unlessDone(attempt.connection(), term, operationId, own -> attempt.lend(operation)));
+                (attempt, passage) -> operations.unlessDone(
+                        attempt.connection(), passage, operationId, own -> attempt.lend(operation)));
     }
 
     /**

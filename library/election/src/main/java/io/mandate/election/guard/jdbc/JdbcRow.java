@@ -7,6 +7,7 @@ import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.MySqlSession;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.SqlName;
@@ -161,6 +162,9 @@ public final class JdbcRow {
                         + (commits ? "all were written, because auto-commit is on" : "roll back"));
             }
             if (rows == 0) {
+                if (Dialect.of(connection) == Dialect.MYSQL) {
+                    MySqlSession.requireWritable(connection);
+                }
                 return isThere(connection, term, update.select(), place, seen);
             }
             if (isAnother(seen, term)) {
@@ -269,7 +273,8 @@ public final class JdbcRow {
         for (SqlName column : key.keySet()) {
             condition.add(resolved.quoted(resolved.column(column)) + " = ?");
         }
-        Sql admits = admits(term, quotedToken, quotedWriter, seen);
+        Sql admits = admits(term, quotedToken, quotedWriter, seen)
+                .plus(Dialect.of(connection) == Dialect.MYSQL ? " AND " + MySqlSession.IS_WRITABLE : "");
         List<@Nullable Object> parameters = new ArrayList<>(written.values());
         parameters.add(term.token());
         parameters.addAll(key.values());

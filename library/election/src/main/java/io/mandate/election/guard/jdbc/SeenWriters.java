@@ -2,8 +2,8 @@ package io.mandate.election.guard.jdbc;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import io.mandate.election.internal.sql.Recent;
+import java.util.Objects;
 
 /**
  * What this process knows about the writers of rows that keep none. If a row has refused a term for a larger token,
@@ -16,38 +16,27 @@ final class SeenWriters {
     private record Token(String scope, long token) {}
 
     /** The terms of this process that have updated rows, by election. */
-    private static final Map<Token, Long> TERMS = leastRecentlyUsed();
+    private static final Recent<Token, Long> TERMS = new Recent<>(ENTRIES_MAX);
 
     /** The writers whose tokens were found in a row, by row. */
-    private static final Map<Token, Long> ROWS = leastRecentlyUsed();
+    private static final Recent<Token, Long> ROWS = new Recent<>(ENTRIES_MAX);
 
     private SeenWriters() {}
 
     /** Notes a term before its update, and returns who is known to have written its token into the row. */
     static synchronized long beforeUpdate(String row, Term term) {
         TERMS.put(new Token(term.election(), term.token()), Fence.of(term).writer());
-        return ROWS.getOrDefault(new Token(row, term.token()), Fence.WRITER_NOT_KEPT);
+        return Objects.requireNonNullElse(ROWS.get(new Token(row, term.token())), Fence.WRITER_NOT_KEPT);
     }
 
     /** Notes that a row has a larger token than a term. */
     static synchronized void refused(String row, Term term, long token) {
-        ROWS.putIfAbsent(
-                new Token(row, token), TERMS.getOrDefault(new Token(term.election(), token), Fence.WRITER_UNKNOWN));
+        Long writer = TERMS.get(new Token(term.election(), token));
+        ROWS.computeIfAbsent(new Token(row, token), first -> writer == null ? Fence.WRITER_UNKNOWN : writer);
     }
 
     /** The row had a smaller token after all, as it has after a restore, and is this term's now. */
     static synchronized void forget(String row, Term term) {
         ROWS.remove(new Token(row, term.token()));
-    }
-
-    private static Map<Token, Long> leastRecentlyUsed() {
-        return new LinkedHashMap<>(16, 0.75f, true) {
-            private static final long serialVersionUID = 1L;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Token, Long> eldest) {
-                return size() > ENTRIES_MAX;
-            }
-        };
     }
 }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a term writes into the row of a fence.
  *
+ * @param mayHaveSnapshot as {@link FenceLock#mayHaveSnapshot}
  * @param version for the row
  * @param found the row that has {@linkplain #judge admitted} the term; null if it is missing, or was not read
  * @param takes whether that row is missing, or another term's
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 record Claim(
         Term term,
         Marking marking,
+        boolean mayHaveSnapshot,
         Mark mark,
         FenceVersion version,
         @Nullable FenceRow found,
@@ -31,9 +33,10 @@ record Claim(
     }
 
     /** Returns the claim to a row that is the term's already. */
-    static Claim of(Term term, Marking marking) {
+    static Claim of(Term term, Marking marking, boolean mayHaveSnapshot) {
         Mark mark = new Mark(FenceVersion.next(Fence.of(term).writer(), false));
-        return new Claim(term, marking, mark, marking == Marking.NONE ? mark.outer : mark.own, null, false);
+        return new Claim(
+                term, marking, mayHaveSnapshot, mark, marking == Marking.NONE ? mark.outer : mark.own, null, false);
     }
 
     /** An SQL condition: the row is the term's, and can be written without being read. */
@@ -54,14 +57,15 @@ record Claim(
      */
     Claim judge(String resource, @Nullable FenceRow row) {
         if (row == null || !row.fence().admit(resource, term).equals(row.fence())) {
-            return new Claim(term, marking, mark, version, row, true);
+            return new Claim(term, marking, mayHaveSnapshot, mark, version, row, true);
         }
         FenceVersion present = FenceVersion.of(row.version());
         if (!present.isMarked() || marking == Marking.FIRST) {
-            return new Claim(term, marking, mark, version, row, false);
+            return new Claim(term, marking, mayHaveSnapshot, mark, version, row, false);
         }
         Mark inner = new Mark(present.deeper());
-        return new Claim(term, marking, inner, marking == Marking.NONE ? inner.outer : inner.own, row, false);
+        return new Claim(
+                term, marking, mayHaveSnapshot, inner, marking == Marking.NONE ? inner.outer : inner.own, row, false);
     }
 
     /** Whether no term has had the row. */

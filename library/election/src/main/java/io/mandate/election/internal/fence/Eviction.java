@@ -5,6 +5,7 @@ import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.sql.GuardLog;
+import io.mandate.election.internal.sql.Recent;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.spi.retry.LogText;
 import java.nio.charset.StandardCharsets;
@@ -31,12 +32,14 @@ public final class Eviction {
 
     private static final Logger LOG = GuardLog.of("Eviction");
 
-    private final String resource;
-    private final AtomicBoolean warned = new AtomicBoolean();
+    /** Begins the advice where no session is ended; the setting that limits a frozen transaction follows. */
+    static final String WAITING_REMEDY = "a frozen leader blocks its successor; to accept that, set"
+            + " endStaleTransactions(false), and limit the wait by ";
 
-    Eviction(String resource) {
-        this.resource = resource;
-    }
+    /** The warnings that were given, by database and remedy. A process may have a guard for each key of a lock. */
+    private static final Recent<String, AtomicBoolean> WARNED = new Recent<>(256);
+
+    private Eviction() {}
 
     /** Whether {@link Fence#admit} would let a term replace this fence. It has no effect on the term. */
     static boolean precedes(Fence fence, Term term) {
@@ -60,26 +63,31 @@ public final class Eviction {
         }
     }
 
-    void logEnded(Term term, long staleToken, long session) {
+    static void logEnded(FenceTable table, Term term, long staleToken, long session) {
         LOG.info(
                 "stale-transaction-ended resource=\"{}\" token={} stale-token={} session={}",
-                LogText.escaped(resource),
+                LogText.escaped(table.resource()),
                 term.token(),
                 staleToken,
                 session);
     }
 
     /** The write does not depend on a look, and reports a failing database itself. */
-    void logFailedLook(SQLException failure) {
+    static void logFailedLook(FenceTable table, Exception failure) {
         LOG.debug(
                 "stale-transaction-look-failed resource=\"{}\" cause=\"{}\"",
-                LogText.escaped(resource),
+                LogText.escaped(table.resource()),
                 LogText.escaped(SqlFailures.summary(failure)));
     }
 
     /** Says once why the successor has to wait. */
-    void warnOnce(String cause, String remedy) {
-        if (warned.compareAndSet(false, true)) {
+    static void warnOnce(FenceTable table, String cause, String remedy) throws SQLException {
+        warnOnce(String.valueOf(table.connection().getMetaData().getURL()), table.resource(), cause, remedy);
+    }
+
+    static void warnOnce(String url, String resource, String cause, String remedy) {
+        if (WARNED.computeIfAbsent(url + " " + remedy, first -> new AtomicBoolean())
+                .compareAndSet(false, true)) {
             LOG.warn(
                     "stale-transaction-not-ended resource=\"{}\" cause=\"{}\" remedy=\"{}\"",
                     LogText.escaped(resource),

@@ -8,6 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,12 +90,29 @@ final class ExpiryTable {
                 .get(0);
     }
 
-    /** Returns the horizon as last committed; 0 if no fence was deleted. Only a write sees past a snapshot. */
-    long horizonMillis() throws SQLException {
-        if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
-            raiseHorizon(0);
+    /**
+     * Returns the horizon as last committed; 0 if no fence was deleted. All resources share its row, so a writer must
+     * not keep it locked against the others.
+     */
+    long horizonMillis(boolean mayHaveSnapshot) throws SQLException {
+        if (dialect == Dialect.MYSQL) {
+            return readHorizon(mayHaveSnapshot ? " LOCK IN SHARE MODE" : "");
         }
+        if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
+            // Only a write fails on an old snapshot. On PostgreSQL, undoing it releases the row.
+            Savepoint before = dialect == Dialect.POSTGRESQL ? connection.setSavepoint() : null;
+            raiseHorizon(0);
+            if (before != null) {
+                connection.rollback(before);
+                connection.releaseSavepoint(before);
+            }
+        }
+        return readHorizon("");
+    }
+
+    private long readHorizon(String locking) throws SQLException {
         List<Long> found = Sql.of("SELECT token FROM " + table + FenceTable.whereResource(connection), HORIZON)
+                .plus(locking)
                 .rows(connection, timeout, row -> row.getLong(1));
         return found.isEmpty() ? 0 : found.get(0);
     }

@@ -55,6 +55,11 @@ final class FenceExpiry {
         this.schema = schema;
     }
 
+    /** Whether the term is of a keyed lock. */
+    static boolean concerns(Term term) {
+        return TermAccess.stateOf(term).isOfLock() && term.election().indexOf('/') >= 0;
+    }
+
     /**
      * Called when a term has taken a fence's row, and holds its lock.
      *
@@ -66,7 +71,7 @@ final class FenceExpiry {
         if (isNew) {
             term.requireValid(Duration.ZERO);
         }
-        if (!TermAccess.stateOf(term).isOfLock() || term.election().indexOf('/') < 0) {
+        if (!concerns(term)) {
             return;
         }
         Instant deadline = term.deadline();
@@ -82,7 +87,7 @@ final class FenceExpiry {
         // The first write precedes the deadline, unless the wall clock was set back.
         long sinceMillis = Math.min(firstWrite.toEpochMilli(), deadline.toEpochMilli());
         if (sinceMillis <= nowMillis - LIFE_MIN.toMillis() / 2) {
-            requireAfter(table.horizonMillis(), sinceMillis, term);
+            requireAfter(table.horizonMillis(claim.mayHaveSnapshot()), sinceMillis, term);
         }
         if (isNew) {
             // Twice the rest of a term that is renewed in time is more than its TTL.

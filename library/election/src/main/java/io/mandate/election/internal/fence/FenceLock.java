@@ -1,7 +1,10 @@
 package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.sql.Sql;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** A database's way to lock the row of a fence and to write a term into it. Thread-safe. */
@@ -15,9 +18,22 @@ interface FenceLock {
     @Nullable
     Claim lock(FenceTable table, Claim claim) throws SQLException;
 
-    /** Called on a connection of the guard's own, before the first statement of its transaction. */
-    default void beforeTransaction(FenceTable table, Term term) {}
-
     /** Whether a successor ends the transactions of its predecessors. */
     boolean evicts();
+
+    /**
+     * Whether the transaction may have a snapshot already, which the database would keep past the lock. Most databases
+     * fail the write of a row that has changed since the snapshot.
+     */
+    default boolean mayHaveSnapshot(Connection connection) throws SQLException {
+        return false;
+    }
+
+    /** Called on a connection of the guard's own, while no transaction is under way on it. */
+    default void beforeTransaction(FenceTable table, Term term) throws SQLException {}
+
+    /** Runs {@link FenceTable#unmarking}, and returns whether the row had the mark. */
+    default boolean unmark(Connection connection, Sql unmarking, Duration timeout) throws SQLException {
+        return unmarking.write(connection, timeout) > 0;
+    }
 }

@@ -1,7 +1,9 @@
 package io.mandate.election.internal.fence;
 
 import io.mandate.election.internal.fence.ExpiryTable.Entry;
+import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.GuardLog;
+import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.SqlName;
 import io.mandate.election.internal.sql.Transaction;
@@ -67,6 +69,9 @@ public final class FencePurge {
     private final JdbcGuardOptions options;
     private final GuardSchema schema;
 
+    /** Null for the connection's own. */
+    private @Nullable Integer isolation;
+
     public FencePurge(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
         this.dataSource = dataSource;
         this.options = options;
@@ -109,6 +114,7 @@ public final class FencePurge {
         if (!lendsConnections()) {
             return;
         }
+        isolation = isolationWithoutGapLocks();
         for (List<Entry> due = nextBatch(); !due.isEmpty(); due = nextBatch()) {
             for (Entry entry : due) {
                 if (!delete(entry)) {
@@ -125,9 +131,20 @@ public final class FencePurge {
         return connection.isClosed();
     }
 
+    /** MySQL locks no gaps at READ COMMITTED, but refuses writes at that level if it logs statements. */
+    private @Nullable Integer isolationWithoutGapLocks() throws SQLException {
+        try (Connection connection = dataSource.getConnection()) {
+            boolean helps = Dialect.of(connection) == Dialect.MYSQL
+                    && Sql.of("SELECT @@log_bin AND @@binlog_format = 'STATEMENT'")
+                                    .number(connection)
+                            == 0;
+            return helps ? Connection.TRANSACTION_READ_COMMITTED : null;
+        }
+    }
+
     /** Commits the horizon before any fence of the batch is deleted. */
     private List<Entry> nextBatch() throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource, null)) {
+        try (Transaction transaction = Transaction.begin(dataSource, isolation)) {
             ExpiryTable table = table(transaction);
             List<Entry> due = table.due(table.nowMillis(), BATCH_MAX);
             if (!due.isEmpty()) {
@@ -141,13 +158,13 @@ public final class FencePurge {
 
     /** Returns false if the resource is still in use. */
     private boolean delete(Entry entry) throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource, null)) {
+        try (Transaction transaction = Transaction.begin(dataSource, isolation)) {
             ExpiryTable table = table(transaction);
             if (!table.take(entry)) {
                 return true;
             }
             boolean deleted = table.deleteFence(entry)
-                    && OperationTable.deleteAllIfPast(transaction.connection(), schema, entry.resource(), options);
+                    && OperationPurge.deleteAllIfPast(transaction.connection(), schema, entry.resource(), options);
             if (deleted) {
                 transaction.commit();
             }
@@ -161,7 +178,7 @@ public final class FencePurge {
     }
 
     private void renew(Entry entry) throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource, null)) {
+        try (Transaction transaction = Transaction.begin(dataSource, isolation)) {
             ExpiryTable table = table(transaction);
             if (table.take(entry)) {
                 table.renew(entry);

@@ -38,13 +38,33 @@ record FenceTable(Connection connection, Dialect dialect, String name, String re
         return " WHERE " + Dialect.of(connection).resource() + " = ?";
     }
 
-    /** Returns the UPDATE that locks and stamps the row if it is the term's already. */
-    Sql renewal(Claim claim) {
+    /** Returns the statements on another row of the table. */
+    FenceTable of(String row) {
+        return new FenceTable(connection, dialect, name, row, timeout);
+    }
+
+    /** Returns the UPDATE for a row that {@link Claim#isRenewable}, without that condition. */
+    Sql renewing(Claim claim) {
         return Sql.of("UPDATE " + name + " SET version = ")
                 .plus(claim.renewed(dialect))
-                .plus(where())
-                .plus(" AND ")
-                .plus(claim.isRenewable(dialect));
+                .plus(where());
+    }
+
+    /** Returns the UPDATE for a claim that was judged, without the condition {@link #admitsAs}. */
+    Sql taking(Claim claim) {
+        Term term = claim.term();
+        return Sql.of("UPDATE " + name + " SET election = ?, token = ?,", term.election(), term.token())
+                .plus(" version = ?", claim.version().bits())
+                .plus(where());
+    }
+
+    /**
+     * An SQL condition: the row admits a term as the one that was read did. Further writes of a smaller token do not
+     * change the verdict, and must not starve its successor.
+     */
+    static Sql admitsAs(FenceRow found, Term term) {
+        return Sql.of("election = ? AND token = ?", found.election(), found.token())
+                .plus(" AND (token < ? OR version = ?)", term.token(), found.version());
     }
 
     /** @param locking the end of the query, such as {@code " FOR UPDATE"} */
@@ -59,17 +79,8 @@ record FenceTable(Connection connection, Dialect dialect, String name, String re
 
     /** Writes a claim that was judged. Returns false if the row is no longer the one that has admitted the term. */
     boolean take(Claim claim) throws SQLException {
-        Term term = claim.term();
         FenceRow found = claim.found();
-        if (found == null) {
-            return insert(claim);
-        }
-        // Further writes of a smaller token do not change the verdict, and must not starve its successor.
-        return write(Sql.of("UPDATE " + name + " SET election = ?, token = ?,", term.election(), term.token())
-                .plus(" version = ?", claim.version().bits())
-                .plus(where())
-                .plus(" AND election = ? AND token = ?", found.election(), found.token())
-                .plus(" AND (token < ? OR version = ?)", term.token(), found.version()));
+        return found == null ? insert(claim) : write(taking(claim).plus(" AND ").plus(admitsAs(found, claim.term())));
     }
 
     /**

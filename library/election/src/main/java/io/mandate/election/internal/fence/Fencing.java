@@ -7,6 +7,7 @@ import io.mandate.election.internal.fence.Claim.Marking;
 import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -42,32 +43,43 @@ public final class Fencing {
         return known != null && known.evicts();
     }
 
-    /** Asks the database now what the first write would ask it. */
-    public void prepare(Connection connection) throws SQLException {
-        way(FenceTable.of(connection, schema, options));
+    /** Asks the database now what the first write would ask it, and tells the SQL functions of Pgpool-II. */
+    public void prepare() throws SQLException {
+        try (Transaction transaction = Transaction.begin(dataSource, null)) {
+            FenceTable table = FenceTable.of(transaction.connection(), schema, options);
+            way(table);
+            if (table.dialect() == Dialect.POSTGRESQL) {
+                PostgresServer.of(table.connection(), table.timeout()).noteRoute(table, transaction);
+            }
+        }
     }
 
     /**
      * Locks the row until the transaction ends, and writes the term into it. A mark of the same term stays.
      *
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
-     * @throws SQLTransactionRollbackException if another writer made the row at the same time
+     * @throws SQLTransactionRollbackException if another writer made the row at the same time, or if the transaction's
+     *     snapshot lacks a write of an earlier term
      * @throws SQLTimeoutException if another transaction kept the row for longer than the lock timeout
      */
     public void advance(Connection connection, Term term) throws SQLException {
-        pass(FenceTable.of(connection, schema, options), term, Marking.NONE);
+        passInCallers(connection, term, Marking.NONE);
     }
 
-    /** As {@link #advance}, as the first statement of a transaction, which it marks. */
-    public Mark advanceAndMark(Connection connection, Term term) throws SQLException {
-        FenceTable table = FenceTable.of(connection, schema, options);
-        way(table).beforeTransaction(table, term);
-        return pass(table, term, Marking.FIRST);
+    /** As {@link #advance}, as the first statement of the guard's own transaction, which it marks. */
+    public Passage advanceAndMark(Transaction transaction, Term term) throws SQLException {
+        FenceTable table = FenceTable.of(transaction.connection(), schema, options);
+        // Some pools without auto-commit lend a connection with the snapshot of its last borrower.
+        boolean mayHaveSnapshot = !transaction.isNew() && way(table).mayHaveSnapshot(table.connection());
+        if (!mayHaveSnapshot) {
+            way(table).beforeTransaction(table, term);
+        }
+        return pass(table, term, Marking.FIRST, mayHaveSnapshot);
     }
 
     /** As {@link #advance}, and marks a transaction that may have a mark already. */
-    public Mark enter(Connection connection, Term term) throws SQLException {
-        return pass(FenceTable.of(connection, schema, options), term, Marking.NESTED);
+    public Passage enter(Connection connection, Term term) throws SQLException {
+        return passInCallers(connection, term, Marking.NESTED);
     }
 
     /**
@@ -75,21 +87,27 @@ public final class Fencing {
      *
      * @param mayWait false if no statement has failed or may have committed, so that the transaction has the lock
      */
-    public boolean unmark(Connection connection, Term term, Mark mark, boolean mayWait) throws SQLException {
+    public boolean unmark(Connection connection, Passage passage, boolean mayWait) throws SQLException {
         FenceTable table = FenceTable.of(connection, schema, options);
-        return table.unmarking(term, mark).write(connection, mayWait ? table.timeout() : Sql.UNTIMED) > 0;
+        Sql unmarking = table.unmarking(passage.term(), passage.mark());
+        return way(table).unmark(connection, unmarking, mayWait ? table.timeout() : Sql.UNTIMED);
     }
 
-    private Mark pass(FenceTable table, Term term, Marking marking) throws SQLException {
+    private Passage passInCallers(Connection connection, Term term, Marking marking) throws SQLException {
+        FenceTable table = FenceTable.of(connection, schema, options);
+        return pass(table, term, marking, way(table).mayHaveSnapshot(connection));
+    }
+
+    private Passage pass(FenceTable table, Term term, Marking marking, boolean mayHaveSnapshot) throws SQLException {
         long startNanos = System.nanoTime();
         try {
-            Claim written = lock(table, term, marking);
+            Claim written = lock(table, term, marking, mayHaveSnapshot);
             if (written.takes()) {
                 expiry.taken(table.connection(), written);
             }
             check.requireSafe(table.connection(), term);
             TermAccess.stateOf(term).admitted(table.resource());
-            return written.mark();
+            return new Passage(term, written.mark(), mayHaveSnapshot);
         } catch (SQLException failure) {
             throw SqlFailures.isTimeout(failure)
                     ? timedOut(table, Duration.ofNanos(System.nanoTime() - startNanos), failure)
@@ -97,9 +115,9 @@ public final class Fencing {
         }
     }
 
-    private Claim lock(FenceTable table, Term term, Marking marking) throws SQLException {
+    private Claim lock(FenceTable table, Term term, Marking marking, boolean mayHaveSnapshot) throws SQLException {
         for (int round = 0; round < ROUNDS_MAX; round++) {
-            Claim written = way(table).lock(table, Claim.of(term, marking));
+            Claim written = way(table).lock(table, Claim.of(term, marking, mayHaveSnapshot));
             if (written != null) {
                 return written;
             }
@@ -117,11 +135,17 @@ public final class Fencing {
     }
 
     private FenceLock choose(FenceTable table) throws SQLException {
-        Dialect dialect = options.endsStaleTransactions() ? table.dialect() : Dialect.OTHER;
-        if (dialect == Dialect.POSTGRESQL && PostgresEviction.isOffered(table.connection(), table.timeout())) {
-            return new PostgresLock(table.resource());
+        boolean evicts = options.endsStaleTransactions();
+        if (table.dialect() == Dialect.MYSQL) {
+            return new MySqlLock(table.resource(), evicts ? MySqlEviction.ifSafe(table, dataSource) : null);
         }
-        return dialect == Dialect.MYSQL ? new MySqlLock(table.resource(), dataSource) : new PlainLock();
+        if (table.dialect() == Dialect.POSTGRESQL) {
+            PostgresServer server = PostgresServer.of(table.connection(), table.timeout());
+            if (server.isPostgres()) {
+                return new PostgresLock(PostgresEviction.of(table, server, evicts));
+            }
+        }
+        return new PlainLock();
     }
 
     private static SQLException timedOut(FenceTable table, Duration waited, SQLException failure) {

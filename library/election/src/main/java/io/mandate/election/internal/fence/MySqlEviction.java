@@ -1,16 +1,16 @@
 package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
-import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Identifiers;
+import io.mandate.election.internal.sql.MySqlSession;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,16 +22,21 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Eviction on MySQL and MariaDB. Their named locks outlive a transaction, and their lists of transactions need a
- * privilege. So the tag is an uncommitted change of the {@link HolderRow}, which READ UNCOMMITTED shows to every user.
+ * Decides when, and on which connection, a successor takes a {@link MySqlLook}. A transaction cannot change its
+ * isolation, so the look needs a connection without one:
  *
- * <p>A transaction cannot change its isolation. So a thread looks on another connection whenever a write has waited for
- * the grace. Before a term's first transaction of the guard's own, the writer also looks itself, in case the pool has
- * no other connection.
+ * <ol>
+ *   <li>Before a term's first transaction of the guard's own, the writer uses its connection. The pool may have no
+ *       other.
+ *   <li>When a write has waited for the grace, a thread borrows a connection.
+ *   <li>A data source that routes by thread may give that thread another server. The writer then borrows a connection
+ *       when it has timed out, which helps its next write.
+ * </ol>
+ *
+ * <p>Thread-safe.
  */
 final class MySqlEviction {
     private static final long NO_TOKEN = -1;
-    private static final int NO_SUCH_SESSION = 1094;
     private static final int KILL_DENIED = 1095;
 
     /** The longest pause between looks, which a write reaches while it waits for others of its own term. */
@@ -43,51 +48,85 @@ final class MySqlEviction {
     private static final Executor CHECKS =
             CompletableFuture.delayedExecutor(Eviction.GRACE.toNanos() / 2, TimeUnit.NANOSECONDS, Runnable::run);
 
-    /** A write within the statements that lock the rows. */
-    static final class Waiter {
-        final long sinceNanos = System.nanoTime();
-        final FenceTable table;
-        final Term term;
+    /** The writers of one term in one database, for which one thread looks. */
+    private record Place(String url, String database, long token) {}
 
-        Waiter(FenceTable table, Term term) {
-            this.table = table;
-            this.term = term;
-        }
-    }
-
-    /** @param isFresh an SQL condition: it is the same server, and less than a second has passed */
-    private record Sighting(HolderRow holder, String isFresh) {}
+    /** A write within the statement that locks the rows. Nobody else can use its connection meanwhile. */
+    private record Waiter(FenceTable table, Term term, Place place, long sinceNanos, AtomicBoolean isOutOfReach) {}
 
     private final DataSource dataSource;
-    private final String holderRow;
-    private final Eviction log;
-
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private final Set<Place> watched = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
-
-    /** The tokens for which a thread looks. */
-    private final Set<Long> watched = ConcurrentHashMap.newKeySet();
 
     private volatile long lookedFor = NO_TOKEN;
     private volatile @Nullable HolderRow lastEnded;
 
-    MySqlEviction(String resource, DataSource dataSource) {
+    private MySqlEviction(DataSource dataSource) {
         this.dataSource = dataSource;
-        this.holderRow = HolderRow.name(resource);
-        this.log = new Eviction(resource);
     }
 
-    void beforeTransaction(FenceTable table, Term term) {
+    /** Returns null on Vitess, whose KILL takes the ids of the gateway, while a statement sees those of a tablet. */
+    static @Nullable MySqlEviction ifSafe(FenceTable table, DataSource dataSource) throws SQLException {
+        String version = String.valueOf(table.connection().getMetaData().getDatabaseProductVersion());
+        if (version.toLowerCase(Locale.ROOT).contains("vitess")) {
+            Eviction.warnOnce(
+                    table,
+                    "Vitess does not tell which session holds a row",
+                    Eviction.WAITING_REMEDY + "the timeout of transactions in Vitess");
+            return null;
+        }
+        return new MySqlEviction(dataSource);
+    }
+
+    void beforeTransaction(FenceTable table, Term term) throws SQLException {
         if (lookedFor == term.token()) {
             return;
         }
         lookedFor = term.token();
-        long startNanos = System.nanoTime();
+        table.connection().setAutoCommit(true);
+        if (!isFree(table)) {
+            lookUntilFree(table, term);
+        }
+        table.connection().setAutoCommit(false);
+    }
+
+    /** Runs the statement that locks the rows, and returns its count. */
+    int write(FenceTable table, Term term, Sql locking) throws SQLException {
+        Connection connection = table.connection();
+        Place place = new Place(url(connection), MySqlSession.database(connection), term.token());
+        Waiter waiter = new Waiter(table, term, place, System.nanoTime(), new AtomicBoolean());
+        waiters.add(waiter);
+        scheduleCheck();
         try {
-            for (Sighting stale = predecessor(table, term); stale != null; stale = predecessor(table, term)) {
+            return locking.write(connection, table.timeout());
+        } catch (SQLException failure) {
+            if (waiter.isOutOfReach().get() && SqlFailures.isTimeout(failure)) {
+                lookOnThisThread(waiter);
+            }
+            throw failure;
+        } finally {
+            waiters.remove(waiter);
+        }
+    }
+
+    /** With auto-commit, so that the lock ends with the statement. MySQL 5.7 has no NOWAIT, and always gets a look. */
+    private static boolean isFree(FenceTable table) {
+        try {
+            FenceRow unused = table.of(HolderRow.name(table.resource())).read(" FOR UPDATE NOWAIT");
+            return true;
+        } catch (SQLException held) {
+            return false;
+        }
+    }
+
+    private void lookUntilFree(FenceTable table, Term term) {
+        long startNanos = System.nanoTime();
+        try (MySqlLook look = new MySqlLook(table, term)) {
+            for (HolderRow stale = look.predecessor(); stale != null; stale = look.predecessor()) {
                 long waitedNanos = System.nanoTime() - startNanos;
                 if (waitedNanos >= Eviction.GRACE.toNanos()) {
-                    end(table.connection(), term, stale);
+                    end(look, stale);
                 }
                 if (waitedNanos >= OWN_LOOK_MAX.toNanos()) {
                     return;
@@ -95,19 +134,16 @@ final class MySqlEviction {
                 LockSupport.parkNanos(Eviction.POLL.toNanos());
             }
         } catch (SQLException failure) {
-            warn(failure);
+            report(table, url(table.connection()), failure);
         }
     }
 
-    Waiter waits(FenceTable table, Term term) {
-        Waiter waiter = new Waiter(table, term);
-        waiters.add(waiter);
-        scheduleCheck();
-        return waiter;
-    }
-
-    void hasWaited(Waiter waiter) {
-        waiters.remove(waiter);
+    private void lookOnThisThread(Waiter waiter) {
+        try {
+            lookOnOtherConnection(waiter);
+        } catch (SQLException | RuntimeException failure) {
+            report(waiter.table(), waiter.place().url(), failure);
+        }
     }
 
     /** One timer serves all writes, because waking its thread for each would cost more than the tag. */
@@ -121,7 +157,7 @@ final class MySqlEviction {
         checkScheduled.set(false);
         for (Waiter waiter : waiters) {
             scheduleCheck();
-            if (System.nanoTime() - waiter.sinceNanos >= Eviction.GRACE.toNanos() && watched.add(waiter.term.token())) {
+            if (System.nanoTime() - waiter.sinceNanos() >= Eviction.GRACE.toNanos() && watched.add(waiter.place())) {
                 Thread thread = new Thread(() -> watch(waiter), "mandate-guard-eviction");
                 thread.setDaemon(true);
                 thread.start();
@@ -131,119 +167,88 @@ final class MySqlEviction {
 
     /** If the pool is exhausted, the look comes after the write has given up, and helps the next write. */
     private void watch(Waiter waiter) {
-        Term term = waiter.term;
+        long pauseNanos = Eviction.POLL.toNanos();
         try {
-            long pauseNanos = Eviction.POLL.toNanos();
             do {
-                Connection other = dataSource.getConnection();
-                if (other == waiter.table.connection()) {
-                    // The data source has a single connection, whose transaction must not be touched.
-                    return;
+                boolean hasFound = false;
+                try {
+                    hasFound = lookOnOtherConnection(waiter);
+                } catch (SQLException | RuntimeException failure) {
+                    waiter.isOutOfReach().set(true);
+                    report(waiter.table(), waiter.place().url(), failure);
                 }
-                try (other) {
-                    Sighting stale = predecessor(
-                            new FenceTable(
-                                    other,
-                                    Dialect.MYSQL,
-                                    waiter.table.name(),
-                                    waiter.table.resource(),
-                                    waiter.table.timeout()),
-                            term);
-                    if (stale != null) {
-                        end(other, term, stale);
-                    }
-                    pauseNanos = stale != null ? Eviction.POLL.toNanos() : Math.min(2 * pauseNanos, POLL_MAX.toNanos());
-                }
+                pauseNanos = hasFound ? Eviction.POLL.toNanos() : Math.min(2 * pauseNanos, POLL_MAX.toNanos());
                 LockSupport.parkNanos(pauseNanos);
             } while (waiters.contains(waiter));
-        } catch (SQLException failure) {
-            warn(failure);
         } finally {
-            watched.remove(term.token());
+            watched.remove(waiter.place());
         }
     }
 
-    /**
-     * Returns the predecessor that holds the row, if the committed fence admits the term. A holder's row is uncommitted
-     * if it is seen before and after a committed one that differs.
-     */
-    private @Nullable Sighting predecessor(FenceTable table, Term term) throws SQLException {
-        List<Sighting> before = read(table, "UNCOMMITTED", holderRow);
-        if (before.isEmpty() || !Eviction.precedes(before.get(0).holder().fence(), term)) {
-            return null;
+    /** Ends a predecessor, and returns whether there was one. */
+    private boolean lookOnOtherConnection(Waiter waiter) throws SQLException {
+        Connection other = dataSource.getConnection();
+        if (other == waiter.table().connection()) {
+            // The data source has a single connection, whose transaction must not be touched.
+            return false;
         }
-        HolderRow holder = before.get(0).holder();
-        for (Sighting committed : read(table, "COMMITTED", holderRow)) {
-            if (committed.holder().equals(holder)) {
-                return null;
+        try (other) {
+            if (!server(url(other)).equals(server(waiter.place().url()))) {
+                throw new SQLException("the data source has given this thread another server than the writer");
+            }
+            if (!other.getAutoCommit() && Objects.equals(MySqlSession.isInTransaction(other), true)) {
+                return false;
+            }
+            try (MySqlLook look = new MySqlLook(tableOn(other, waiter), waiter.term())) {
+                HolderRow stale = look.predecessor();
+                if (stale != null) {
+                    end(look, stale);
+                }
+                return stale != null;
             }
         }
-        for (Sighting committed : read(table, "COMMITTED", table.resource())) {
-            HolderRow row = committed.holder();
-            Fence fence = new Fence(
-                    row.election(), row.token(), FenceVersion.of(row.version()).writer());
-            if (fence.token() > 0 && !fence.equals(Fence.of(term)) && !Eviction.precedes(fence, term)) {
-                return null;
-            }
-        }
-        List<Sighting> after = read(table, "UNCOMMITTED", holderRow);
-        return !after.isEmpty() && after.get(0).holder().equals(holder) ? after.get(0) : null;
     }
 
-    /** Reads in a transaction of its own. The first statement fails if another one is under way. */
-    private List<Sighting> read(FenceTable table, String isolation, String name) throws SQLException {
-        Connection connection = table.connection();
-        execute(connection, "SET TRANSACTION ISOLATION LEVEL READ " + isolation);
+    /** Names the writer's table in full, because the other connection may be that of another tenant. */
+    private static FenceTable tableOn(Connection other, Waiter waiter) throws SQLException {
+        FenceTable table = waiter.table();
+        String database = waiter.place().database();
+        String name = table.name().equals(FenceTable.NAME) && !database.isEmpty()
+                ? Identifiers.of(other).quoted(database) + "." + table.name()
+                : table.name();
+        return new FenceTable(other, Dialect.MYSQL, name, table.resource(), table.timeout());
+    }
+
+    private void end(MySqlLook look, HolderRow predecessor) throws SQLException {
+        if (!predecessor.equals(lastEnded) && look.end(predecessor)) {
+            lastEnded = predecessor;
+        }
+    }
+
+    private static String url(Connection connection) {
         try {
-            String columns = "election, token, version, @@server_id, UNIX_TIMESTAMP(NOW(3)) + 1";
-            return Sql.of("SELECT " + columns + " FROM " + table.name() + " WHERE resource = ?", name)
-                    .rows(connection, table.timeout(), MySqlEviction::sighting);
-        } finally {
-            // As text, because drivers skip a rollback that they take for useless. It also ends the isolation above.
-            execute(connection, "ROLLBACK");
+            return String.valueOf(connection.getMetaData().getURL());
+        } catch (SQLException closed) {
+            return "";
         }
     }
 
-    private static Sighting sighting(ResultSet row) throws SQLException {
-        return new Sighting(
-                new HolderRow(row.getString(1), row.getLong(2), row.getLong(3)),
-                "@@server_id = " + row.getLong(4) + " AND UNIX_TIMESTAMP(NOW(3)) < "
-                        + row.getBigDecimal(5).toPlainString());
+    /** Returns the hosts of a URL, without the login, the database and the options. */
+    private static String server(String url) {
+        return url.replaceFirst("(?s)^[^/]*//(?:[^/?]*@)?([^/?]*).*", "$1");
     }
 
-    /** The condition spares a session that has moved on while this process was paused, and those of a replica. */
-    private void end(Connection connection, Term term, Sighting stale) throws SQLException {
-        HolderRow holder = stale.holder();
-        if (holder.equals(lastEnded) || term.remaining().isZero()) {
-            return;
-        }
-        try {
-            execute(
-                    connection,
-                    "KILL CONNECTION IF(NOT @@read_only AND " + stale.isFresh() + ", " + holder.session() + ", 0)");
-            lastEnded = holder;
-            log.logEnded(term, holder.token(), holder.session());
-        } catch (SQLException failure) {
-            if (failure.getErrorCode() != NO_SUCH_SESSION) {
-                throw failure;
-            }
-        }
-    }
-
-    private static void execute(Connection connection, String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
-
-    private void warn(SQLException failure) {
-        if (failure.getErrorCode() == KILL_DENIED) {
-            log.warnOnce(
+    private static void report(FenceTable table, String url, Exception failure) {
+        if (failure instanceof SQLException refusal && refusal.getErrorCode() == KILL_DENIED) {
+            Eviction.warnOnce(
+                    url,
+                    table.resource(),
                     SqlFailures.summary(failure),
-                    "GRANT CONNECTION_ADMIN (on MariaDB: CONNECTION ADMIN) ON *.* to this user, or let all candidates"
-                            + " log in as one user; until then a frozen leader blocks its successor");
+                    "let all candidates log in as one user, or on MariaDB GRANT CONNECTION ADMIN; on MySQL,"
+                            + " CONNECTION_ADMIN also lets unguarded writes pass read_only, so grant it only where"
+                            + " switchovers set super_read_only; until then a frozen leader blocks its successor");
         } else {
-            log.logFailedLook(failure);
+            Eviction.logFailedLook(table, failure);
         }
     }
 }

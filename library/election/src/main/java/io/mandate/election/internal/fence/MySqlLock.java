@@ -2,75 +2,113 @@ package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.MySqlSession;
 import io.mandate.election.internal.sql.Sql;
+import java.sql.Connection;
 import java.sql.SQLException;
-import javax.sql.DataSource;
+import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Locks a fence and its {@link HolderRow} on MySQL and MariaDB, and ends predecessors that hold them. */
+/**
+ * Locks a fence on MySQL and MariaDB. The first statement is always an INSERT, which locks a row whether it exists or
+ * not. An UPDATE or a locking read of a missing row would lock the gap around it, against other resources too.
+ */
 final class MySqlLock implements FenceLock {
+    /** What ON DUPLICATE KEY UPDATE reports for a row that it has changed. It reports less for all others. */
+    private static final int CHANGED = 2;
+
+    /** Null if successors wait. There is no {@link HolderRow} then, so that no other guard ends this one's sessions. */
+    private final @Nullable MySqlEviction eviction;
+
     private final String holderRow;
-    private final MySqlEviction eviction;
 
-    /** An UPDATE of missing rows would lock the gap, without a tag, and also against other resources. */
-    private volatile boolean rowsExist;
-
-    MySqlLock(String resource, DataSource dataSource) {
+    MySqlLock(String resource, @Nullable MySqlEviction eviction) {
+        this.eviction = eviction;
         this.holderRow = HolderRow.name(resource);
-        this.eviction = new MySqlEviction(resource, dataSource);
-    }
-
-    @Override
-    public void beforeTransaction(FenceTable table, Term term) {
-        eviction.beforeTransaction(table, term);
     }
 
     @Override
     public @Nullable Claim lock(FenceTable table, Claim claim) throws SQLException {
-        MySqlEviction.Waiter waiter = eviction.waits(table, claim.term());
-        try {
-            if (rowsExist && renew(table, claim)) {
+        try (FirstWriters.Turn turn = FirstWriters.await(table, claim.term())) {
+            if (lockAndRenew(table, claim)) {
+                turn.locked(claim);
                 return claim;
             }
-            lockBoth(table, claim.term());
-            Claim judged = claim.judge(table.resource(), table.read(" FOR UPDATE"));
-            // A fence that is taken may be new, and may yet be rolled back.
-            rowsExist = !judged.takes();
+            FenceRow row = table.read(" AND " + MySqlSession.IS_WRITABLE + " FOR UPDATE");
+            if (row == null) {
+                MySqlSession.requireWritable(table.connection());
+                return null;
+            }
+            Claim judged = claim.judge(table.resource(), row);
+            turn.locked(judged);
+            if (claim.mayHaveSnapshot()) {
+                SnapshotCheck.requireEarlierTerms(table, claim.term(), row);
+            }
+            if (judged.takes()) {
+                SnapshotCheck.noteHandOver(table, claim.term(), row);
+            }
             return table.take(judged) ? judged : null;
-        } finally {
-            eviction.hasWaited(waiter);
         }
-    }
-
-    private boolean renew(FenceTable table, Claim claim) throws SQLException {
-        Term term = claim.term();
-        // The optimizer would scan a small table, and so lock all of its rows.
-        Sql update = Sql.of("UPDATE " + table.name() + " FORCE INDEX (PRIMARY)")
-                .plus(" SET election = ?, token = ?,", term.election(), term.token())
-                .plus(" version = IF(resource = ?, ", holderRow)
-                .plus(HolderRow.versionAfter("version", term))
-                .plus(", ")
-                .plus(claim.renewed(Dialect.MYSQL))
-                .plus(") WHERE resource IN (?, ?) AND IF(resource = ?, ", holderRow, table.resource(), table.resource())
-                .plus(claim.isRenewable(Dialect.MYSQL))
-                .plus(", TRUE)");
-        return update.write(table.connection(), table.timeout()) == 2;
-    }
-
-    private void lockBoth(FenceTable table, Term term) throws SQLException {
-        table.write(Sql.of("INSERT INTO " + table.name() + " (resource, election, token, version)")
-                .plus(" VALUES (?, ?, ?, ", holderRow, term.election(), term.token())
-                .plus(HolderRow.versionAfter("0", term))
-                .plus("), (?, ?, 0, 0) ON DUPLICATE KEY UPDATE", table.resource(), term.election())
-                .plus(" election = IF(resource = ?, ?, election),", holderRow, term.election())
-                .plus(" token = IF(resource = ?, ?, token),", holderRow, term.token())
-                .plus(" version = IF(resource = ?, ", holderRow)
-                .plus(HolderRow.versionAfter("version", term))
-                .plus(", version)"));
     }
 
     @Override
     public boolean evicts() {
-        return true;
+        return eviction != null;
+    }
+
+    /** Asking costs a request, but a check for an old snapshot would begin one. */
+    @Override
+    public boolean mayHaveSnapshot(Connection connection) throws SQLException {
+        return !Objects.equals(MySqlSession.isInTransaction(connection), false);
+    }
+
+    @Override
+    public void beforeTransaction(FenceTable table, Term term) throws SQLException {
+        if (eviction != null) {
+            eviction.beforeTransaction(table, term);
+        }
+    }
+
+    @Override
+    public boolean unmark(Connection connection, Sql unmarking, Duration timeout) throws SQLException {
+        if (unmarking.plus(" AND " + MySqlSession.IS_WRITABLE).write(connection, timeout) > 0) {
+            return true;
+        }
+        MySqlSession.requireWritable(connection);
+        return false;
+    }
+
+    /**
+     * Locks the rows, and returns true if the fence was the term's and is stamped. A missing fence gets the token 0. If
+     * there may be a snapshot, the fence stays as it is, because a change would hide the snapshot's copy.
+     */
+    private boolean lockAndRenew(FenceTable table, Claim claim) throws SQLException {
+        Term term = claim.term();
+        Sql insert = Sql.of("INSERT INTO " + table.name() + " (resource, election, token, version) VALUES ");
+        Sql fence = Sql.of("(?, ?, 0, 0) ON DUPLICATE KEY UPDATE", table.resource(), term.election());
+        Sql version = claim.mayHaveSnapshot()
+                ? Sql.of("version")
+                : Sql.of("IF(" + MySqlSession.IS_WRITABLE + " AND ")
+                        .plus(claim.isRenewable(Dialect.MYSQL))
+                        .plus(", ")
+                        .plus(claim.renewed(Dialect.MYSQL))
+                        .plus(", version)");
+        if (eviction == null) {
+            return insert.plus(fence).plus(" version = ").plus(version).write(table.connection(), table.timeout())
+                    == CHANGED;
+        }
+        Sql both = insert.plus("(?, ?, ?, ", holderRow, term.election(), term.token())
+                .plus(HolderRow.versionAfter("0", term))
+                .plus("), ")
+                .plus(fence)
+                .plus(" election = IF(resource = ?, ?, election),", holderRow, term.election())
+                .plus(" token = IF(resource = ?, ?, token),", holderRow, term.token())
+                .plus(" version = IF(resource = ?, ", holderRow)
+                .plus(HolderRow.versionAfter("version", term))
+                .plus(", ")
+                .plus(version)
+                .plus(")");
+        return eviction.write(table, term, both) == 2 * CHANGED;
     }
 }

@@ -1,6 +1,5 @@
 package io.mandate.election.internal.fence;
 
-import io.mandate.election.internal.sql.Dialect;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
@@ -8,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 final class PlainLock implements FenceLock {
     @Override
     public @Nullable Claim lock(FenceTable table, Claim claim) throws SQLException {
-        if (table.write(table.renewal(claim))) {
+        if (table.write(table.renewing(claim).plus(" AND ").plus(claim.isRenewable(table.dialect())))) {
             return claim;
         }
-        Claim judged = claim.judge(table.resource(), table.read(table.dialect() == Dialect.MYSQL ? " FOR UPDATE" : ""));
+        Claim judged = claim.judge(table.resource(), table.read(""));
         return table.take(judged) ? judged : null;
     }
 

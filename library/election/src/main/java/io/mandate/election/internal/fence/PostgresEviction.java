@@ -2,166 +2,185 @@ package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
-import io.mandate.election.internal.TermAccess;
-import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
-import java.nio.ByteBuffer;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 
 /**
- * Eviction on PostgreSQL, within the successor's own transaction, so that it needs no second connection.
- *
- * <p>The tag is three shared advisory locks of the transaction, taken before it waits for the row. The upper half of
- * each key is a part of the hash of the resource. The lower halves are the token's upper half, its lower half, and the
- * counter with a hash of the election. {@code pg_locks} shows them to every role, with the database, and beside the
+ * Eviction on PostgreSQL, within the successor's own transaction, so that it needs no second connection. A transaction
+ * takes a {@link PostgresTag} before it locks the row. {@code pg_locks} shows the tag with the database, and beside the
  * lock on the fence's table, which tells schemas apart.
+ *
+ * <p>If it is off, transactions have no tags either, so that no other guard ends them. Thread-safe.
  */
 final class PostgresEviction {
-    private static final long HALF = 0xFFFF_FFFFL;
-    private static final int COUNTER_BITS = 14;
-
-    /** Servers and users that are remembered; if there are more, all are asked again. */
-    private static final int ASKED_MAX = 256;
-
-    private static final Map<String, Boolean> OFFERED = new ConcurrentHashMap<>();
-
     /** A tagged transaction, by its virtual id, which no later transaction of the backend has. */
-    private record Tagged(String transaction, long token, long origin) {}
+    record Tagged(String transaction, long lowKey, Fence fence, boolean isOfBatch) {}
 
-    private final long highKey;
-    private final long lowKey;
-    private final long originKey;
+    private record Sighting(long transaction, boolean hasOthers) {}
 
-    private final Eviction log;
+    private final PostgresTag tag;
+    private final TagBudget budget;
+    private final boolean isOn;
 
-    PostgresEviction(String resource) {
-        log = new Eviction(resource);
-        ByteBuffer hash = ByteBuffer.wrap(Eviction.hash(resource));
-        // The two lowest bits keep the three keys apart.
-        highKey = hash.getInt() & (HALF - 3);
-        lowKey = (hash.getInt() & (HALF - 3)) + 1;
-        originKey = (hash.getInt() & (HALF - 3)) + 2;
+    private PostgresEviction(String resource, TagBudget budget, boolean isOn) {
+        this.tag = PostgresTag.ofResource(resource);
+        this.budget = budget;
+        this.isOn = isOn;
     }
 
-    /** Whether the server is PostgreSQL and no other product that speaks its protocol, and the user may see locks. */
-    static boolean isOffered(Connection connection, Duration timeout) throws SQLException {
-        DatabaseMetaData server = connection.getMetaData();
-        String login = server.getUserName() + " " + server.getURL();
-        Boolean offered = OFFERED.get(login);
-        if (offered == null) {
-            String version = Sql.of("SELECT version()")
-                    .rows(connection, timeout, row -> row.getString(1))
-                    .get(0);
-            Sql rights = Sql.of("SELECT has_table_privilege('pg_catalog.pg_locks', 'SELECT') AND count(*) = 2"
-                    + " FROM pg_catalog.pg_proc WHERE has_function_privilege(oid, 'EXECUTE') AND pronargs < 2"
-                    + " AND proname IN ('pg_try_advisory_xact_lock_shared', 'pg_lock_status')");
-            offered = version.startsWith("PostgreSQL ")
-                    && version.contains(", compiled by ")
-                    && !version.contains("-YB-")
-                    && !version.contains("Redshift")
-                    && rights.rows(connection, timeout, row -> row.getBoolean(1))
-                            .get(0);
-            if (OFFERED.size() >= ASKED_MAX) {
-                OFFERED.clear();
-            }
-            OFFERED.put(login, offered);
+    static PostgresEviction of(FenceTable table, PostgresServer server, boolean isWanted) throws SQLException {
+        boolean isOffered = server.showsLocks() && server.route() == PostgresServer.Route.UNAFFECTED;
+        if (isWanted && !isOffered) {
+            String cause = switch (server.route()) {
+                case FAILS_OVER -> "Pgpool-II would take an ended session for a shutdown, and detach the primary";
+                case UNKNOWN -> "the connection does not unwrap to PostgreSQL's driver, which can look for Pgpool-II";
+                case UNAFFECTED -> "this role may not take advisory locks, or not read pg_locks";
+            };
+            Eviction.warnOnce(table, cause, Eviction.WAITING_REMEDY + "the guard's idleTransactionTimeout");
         }
-        return offered;
+        return new PostgresEviction(table.resource(), server.budget(), isWanted && isOffered);
     }
 
-    /** It only tries, so that an application's own lock with one of the keys cannot block a write. */
-    Sql tag(Term term) {
-        String lock = "pg_try_advisory_xact_lock_shared(?)";
-        return Sql.of(
-                "(" + lock + " AND " + lock + " AND " + lock + ")",
-                (highKey << 32) | (term.token() >>> 32),
-                (lowKey << 32) | (term.token() & HALF),
-                (originKey << 32) | (electionOf(term) << COUNTER_BITS) | Eviction.counterOf(term));
+    boolean isOn() {
+        return isOn;
     }
 
-    private static long electionOf(Term term) {
-        return Integer.toUnsignedLong(term.election().hashCode() * 0x9E37_79B9) >>> COUNTER_BITS;
+    /** Runs an UPDATE around a condition that tags the transaction. Returns whether it has written a row. */
+    boolean writeTagged(FenceTable table, Claim claim, UnaryOperator<Sql> update) throws SQLException {
+        Term term = claim.term();
+        if (!isOn) {
+            return table.write(update.apply(Sql.of("true")));
+        }
+        if (claim.marking() == Claim.Marking.FIRST) {
+            return table.write(update.apply(tag.take(term).plus(" IS NOT NULL")));
+        }
+        List<Long> transactions = update.apply(affordableTag(term).plus(" IS NOT NULL"))
+                .plus(" RETURNING txid_current()")
+                .rows(table.connection(), table.timeout(), row -> row.getLong(1));
+        transactions.forEach(transaction -> budget.count(transaction, table.resource(), term));
+        return !transactions.isEmpty();
     }
 
-    void endPredecessors(FenceTable table, Term term) throws SQLException {
+    /**
+     * Tags the transaction, and returns whether another one has a tag for the resource, or for a batch of the election.
+     * All statements go in one request, so that no pause of this process can prolong the exclusive locks.
+     */
+    boolean tagAndFindOthers(FenceTable table, Term term) throws SQLException {
+        if (!isOn) {
+            return false;
+        }
+        Sighting sighting = Sql.of("SAVEPOINT mandate_look; SELECT txid_current(), NOT (")
+                .plus(tag.isNobodyElses(term))
+                .plus(" AND ")
+                .plus(PostgresTag.ofBatch(term).isNobodyElses(term))
+                .plus("); ROLLBACK TO SAVEPOINT mandate_look; RELEASE SAVEPOINT mandate_look; SELECT 0, ")
+                .plus(affordableTag(term))
+                .plus(" IS NULL")
+                .rowsOfAll(table.connection(), row -> new Sighting(row.getLong(1), row.getBoolean(2)))
+                .get(0);
+        budget.count(sighting.transaction(), table.resource(), term);
+        return sighting.hasOthers();
+    }
+
+    /** Tags the transaction, and returns the predecessors that remain after the grace. */
+    List<Tagged> awaitPredecessors(FenceTable table, Term term) throws SQLException {
+        if (!isOn) {
+            return List.of();
+        }
+        budget.count(
+                Sql.of("SELECT txid_current(), ").plus(affordableTag(term)).number(table.connection()),
+                table.resource(),
+                term);
         List<Tagged> stale = predecessors(table, term);
         long endNanos = System.nanoTime() + Eviction.GRACE.toNanos();
         while (!stale.isEmpty() && System.nanoTime() - endNanos < 0) {
             LockSupport.parkNanos(Eviction.POLL.toNanos());
             stale = predecessors(table, term);
         }
-        for (Tagged predecessor : stale) {
+        return stale;
+    }
+
+    void end(FenceTable table, Term term, List<Tagged> predecessors) throws SQLException {
+        if (predecessors.isEmpty()) {
+            return;
+        }
+        if (table.of(PostgresServer.PGPOOL_ROW).read("") != null) {
+            Eviction.warnOnce(
+                    table,
+                    "the row '" + PostgresServer.PGPOOL_ROW + "' of " + table.name() + " says that sessions come"
+                            + " through Pgpool-II, which would detach the primary",
+                    "delete that row if no session does any more; until then a frozen leader blocks its successor");
+            return;
+        }
+        for (Tagged predecessor : predecessors) {
             term.requireValid(Duration.ZERO);
             end(table, term, predecessor);
         }
     }
 
-    /** Also tags this transaction, which may have found no row to update. */
+    private Sql affordableTag(Term term) {
+        return budget.take(tag, PostgresTag.ofBatch(term), term);
+    }
+
     private List<Tagged> predecessors(FenceTable table, Term term) throws SQLException {
-        String part = "max(objid::bigint) FILTER (WHERE classid::bigint = ?)";
         Sql look = Sql.of("WITH held AS (SELECT * FROM pg_catalog.pg_locks WHERE pid <> pg_backend_pid() AND database"
-                        + " = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database()))")
-                .plus(" SELECT virtualtransaction, " + part + ", " + part + ", " + part, highKey, lowKey, originKey)
-                .plus(" FROM held WHERE locktype = 'advisory' AND objsubid = 1 AND mode = 'ShareLock'")
-                .plus(" AND classid::bigint IN (?, ?, ?)", highKey, lowKey, originKey)
-                .plus(" AND virtualtransaction IN (SELECT virtualtransaction FROM held")
-                .plus(" WHERE relation = ?::text::regclass)", table.name())
-                .plus(" GROUP BY virtualtransaction HAVING count(DISTINCT classid::bigint) = 3")
-                .plus(" UNION ALL SELECT '', 0, 0, 0 WHERE ")
-                .plus(tag(term))
-                .plus(" IS NULL");
-        return look.rows(table.connection(), table.timeout(), PostgresEviction::tagged).stream()
-                .filter(other -> Eviction.precedes(fenceOf(other, term), term))
+                        + " = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())) ")
+                .plus(holders(table, tag))
+                .plus(" UNION ALL ")
+                .plus(holders(table, PostgresTag.ofBatch(term)));
+        Sql.Reader<Tagged> reader = row -> new Tagged(
+                row.getString(1),
+                row.getLong(2),
+                PostgresTag.fenceOf((row.getLong(3) << 32) | row.getLong(4), row.getLong(5), term),
+                row.getLong(2) != tag.lowKey());
+        return look.rows(table.connection(), table.timeout(), reader).stream()
+                .filter(other -> Eviction.precedes(other.fence(), term))
                 .toList();
     }
 
-    private static Tagged tagged(ResultSet row) throws SQLException {
-        return new Tagged(row.getString(1), (row.getLong(2) << 32) | row.getLong(3), row.getLong(4));
-    }
-
-    /** A tag has no room for the name of another election. It is taken for the former one, if there is any. */
-    private static Fence fenceOf(Tagged other, Term term) {
-        List<String> former = TermAccess.stateOf(term).origin().formerElections();
-        String otherElection = former.isEmpty() ? "" : former.get(0);
-        return new Fence(
-                other.origin() >>> COUNTER_BITS == electionOf(term) ? term.election() : otherElection,
-                other.token(),
-                (other.origin() % (1 << COUNTER_BITS)) << TermOrigin.TERM_BITS);
+    private static Sql holders(FenceTable table, PostgresTag tag) {
+        String part = ", max(objid::bigint) FILTER (WHERE classid::bigint = ?)";
+        return Sql.of("SELECT virtualtransaction, ?::bigint", tag.lowKey())
+                .plus(part.repeat(3), tag.highKey(), tag.lowKey(), tag.originKey())
+                .plus(" FROM held WHERE locktype = 'advisory' AND objsubid = 1 AND mode = 'ShareLock'")
+                .plus(" AND classid::bigint IN (?, ?, ?)", tag.highKey(), tag.lowKey(), tag.originKey())
+                .plus(" AND virtualtransaction IN (SELECT virtualtransaction FROM held")
+                .plus(" WHERE relation = ?::text::regclass)", table.name())
+                .plus(" GROUP BY virtualtransaction HAVING count(DISTINCT classid::bigint) = 3");
     }
 
     /**
      * One statement finds the transaction again and ends its backend, because a pool may have lent the backend to
      * another client since the look. The savepoint keeps a refusal from aborting this transaction.
      */
-    private void end(FenceTable table, Term term, Tagged predecessor) throws SQLException {
+    private static void end(FenceTable table, Term term, Tagged predecessor) throws SQLException {
+        long staleToken = predecessor.fence().token();
         Sql terminate = Sql.of(
                 "SELECT pid, pg_terminate_backend(pid) FROM pg_catalog.pg_locks WHERE virtualtransaction = ?"
                         + " AND locktype = 'advisory' AND classid::bigint = ? AND objid::bigint = ? AND pid > 0",
                 predecessor.transaction(),
-                lowKey,
-                predecessor.token() & HALF);
+                predecessor.lowKey(),
+                staleToken & PostgresTag.HALF);
         Connection connection = table.connection();
         Savepoint before = connection.setSavepoint();
         try {
             for (long pid : terminate.rows(connection, table.timeout(), row -> row.getLong(1))) {
-                log.logEnded(term, predecessor.token(), pid);
+                Eviction.logEnded(table, term, staleToken, pid);
             }
         } catch (SQLException failure) {
             if (!SqlFailures.isNotAllowed(failure)) {
                 throw failure;
             }
             connection.rollback(before);
-            log.warnOnce(
+            Eviction.warnOnce(
+                    table,
                     SqlFailures.summary(failure),
                     "GRANT pg_signal_backend to this role, or let all candidates log in as one role; only a superuser"
                             + " can end a superuser's session; until then a frozen leader blocks its successor");

@@ -1,57 +1,112 @@
 package io.mandate.election.internal.fence;
 
-import io.mandate.election.Term;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks a fence on PostgreSQL, and ends predecessors that hold it.
- *
- * <p>An UPDATE does not wait for a row that its snapshot shows as another term's, so a successor always comes to look
- * before it waits. It looks again before its next write: a stale UPDATE that has queued behind the first one is
- * refused, but keeps the row locked.
+ * Locks a fence on PostgreSQL. The first statements never wait for the row. So only a write that finds the row held
+ * pays for a look at {@code pg_locks}, and for a timeout that the server keeps itself.
  */
 final class PostgresLock implements FenceLock {
-    private static final long NO_TOKEN = -1;
-
     private final PostgresEviction eviction;
 
-    /** The token whose next write looks for predecessors. */
-    private volatile long looksAgain = NO_TOKEN;
-
-    PostgresLock(String resource) {
-        this.eviction = new PostgresEviction(resource);
+    PostgresLock(PostgresEviction eviction) {
+        this.eviction = eviction;
     }
 
     @Override
     public @Nullable Claim lock(FenceTable table, Claim claim) throws SQLException {
-        Term term = claim.term();
-        if (looksAgain == term.token()) {
-            looksAgain = NO_TOKEN;
-            eviction.endPredecessors(table, term);
+        if (writeIfFree(table, claim, table.renewing(claim), claim.isRenewable(Dialect.POSTGRESQL))) {
+            return claim;
         }
-        try {
-            if (table.write(
-                    table.renewal(claim).plus(" AND ").plus(eviction.tag(term)).plus(" IS NOT NULL"))) {
-                return claim;
-            }
-            Claim judged = claim.judge(table.resource(), table.read(""));
-            if (judged.takes()) {
-                looksAgain = term.token();
-                eviction.endPredecessors(table, term);
-            }
-            return table.take(judged) ? judged : null;
-        } catch (SQLException failure) {
-            if (SqlFailures.isTimeout(failure)) {
-                looksAgain = term.token();
-            }
-            throw failure;
+        // A term that the committed row refuses neither waits nor ends a session.
+        Claim judged = claim.judge(table.resource(), table.read(""));
+        FenceRow found = judged.found();
+        if (found == null) {
+            return create(table, judged) ? judged : null;
         }
+        if (writeIfFree(table, claim, table.taking(judged), FenceTable.admitsAs(found, claim.term()))) {
+            return judged;
+        }
+        eviction.end(table, claim.term(), eviction.awaitPredecessors(table, claim.term()));
+        String timeoutBefore = limitWaits(table, table.timeout());
+        FenceRow locked = table.read(" FOR NO KEY UPDATE");
+        setLockTimeout(table, timeoutBefore);
+        judged = claim.judge(table.resource(), locked);
+        return locked != null && table.take(judged) ? judged : null;
     }
 
     @Override
     public boolean evicts() {
-        return true;
+        return eviction.isOn();
+    }
+
+    /** Tags the transaction if the row meets a condition, and then writes the row unless another one holds it. */
+    private boolean writeIfFree(FenceTable table, Claim claim, Sql update, Sql condition) throws SQLException {
+        return eviction.writeTagged(
+                table,
+                claim,
+                tag -> update.plus(" AND EXISTS (SELECT 1 FROM " + table.name())
+                        .plus(" WHERE resource = ? AND ", table.resource())
+                        .plus(condition)
+                        .plus(" AND ")
+                        .plus(tag)
+                        .plus(" FOR NO KEY UPDATE SKIP LOCKED)"));
+    }
+
+    /** No statement skips a row that another transaction is inserting, so the tags have to tell of one. */
+    private boolean create(FenceTable table, Claim claim) throws SQLException {
+        if (!eviction.tagAndFindOthers(table, claim.term())) {
+            return table.take(claim);
+        }
+        List<PostgresEviction.Tagged> stale = eviction.awaitPredecessors(table, claim.term());
+        if (stale.stream().anyMatch(PostgresEviction.Tagged::isOfBatch)) {
+            // A batch does not tell its resources, and is ended only if it is in the way.
+            Savepoint before = table.connection().setSavepoint();
+            try {
+                boolean created = insert(table, claim, Eviction.GRACE);
+                table.connection().releaseSavepoint(before);
+                return created;
+            } catch (SQLException failure) {
+                if (!SqlFailures.isTimeout(failure)) {
+                    throw failure;
+                }
+                table.connection().rollback(before);
+                table.connection().releaseSavepoint(before);
+            }
+        }
+        eviction.end(table, claim.term(), stale);
+        return insert(table, claim, table.timeout());
+    }
+
+    private static boolean insert(FenceTable table, Claim claim, Duration timeout) throws SQLException {
+        String timeoutBefore = limitWaits(table, timeout);
+        boolean created = table.take(claim);
+        setLockTimeout(table, timeoutBefore);
+        return created;
+    }
+
+    /**
+     * Lowers {@code lock_timeout}, and returns what it was. A query timeout alone needs a cancel request, which some
+     * proxies drop. The setting ends with the transaction, also if the wait fails.
+     */
+    private static String limitWaits(FenceTable table, Duration timeout) throws SQLException {
+        return Sql.of("SELECT was, set_config('lock_timeout',")
+                .plus(" CASE WHEN was::interval BETWEEN '1 ms' AND most::interval THEN was ELSE most END, true)")
+                .plus(" FROM (SELECT current_setting('lock_timeout') AS was,")
+                .plus(" ?::text AS most OFFSET 0) timeouts", timeout.toMillis() + "ms")
+                .rows(table.connection(), Sql.UNTIMED, row -> row.getString(1))
+                .get(0);
+    }
+
+    private static void setLockTimeout(FenceTable table, String setting) throws SQLException {
+        Sql.of("SELECT set_config('lock_timeout', ?, true)", setting)
+                .rows(table.connection(), Sql.UNTIMED, row -> row.getString(1));
     }
 }

@@ -10,9 +10,10 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Refuses tables that a migration has made so that they forget rows in a crash, or keep those of a rollback. It asks at
@@ -24,6 +25,8 @@ final class TableCheck {
 
     private static final Set<String> WITHOUT_TRANSACTIONS =
             Set.of("myisam", "mrg_myisam", "aria", "memory", "csv", "archive", "blackhole");
+
+    private static final Pattern ENGINE = Pattern.compile("(?m)^\\) ENGINE=(\\w+)");
 
     private static final long NO_TOKEN = -1;
 
@@ -64,17 +67,31 @@ final class TableCheck {
 
     /** @param prefix the quoted schema and a dot, or nothing */
     private static void requireTransactions(Connection connection, String prefix) throws SQLException {
-        String from = prefix.isEmpty() ? "" : " FROM " + prefix.substring(0, prefix.length() - 1);
-        List<Map.Entry<String, String>> engines = Sql.of("SHOW TABLE STATUS" + from + " LIKE 'mandate%'")
-                .rows(connection, Sql.UNTIMED, row -> Map.entry(row.getString(1), String.valueOf(row.getString(2))));
-        for (Map.Entry<String, String> table : engines) {
-            if (TABLES.contains(table.getKey())
-                    && WITHOUT_TRANSACTIONS.contains(table.getValue().toLowerCase(Locale.ROOT))) {
+        for (String table : TABLES) {
+            Matcher engine = ENGINE.matcher(definition(connection, prefix + table));
+            if (engine.find() && WITHOUT_TRANSACTIONS.contains(engine.group(1).toLowerCase(Locale.ROOT))) {
                 throw refusal(
-                        prefix + table.getKey(),
-                        "has the engine " + table.getValue() + ", which has no transactions",
+                        prefix + table,
+                        "has the engine " + engine.group(1) + ", which has no transactions",
                         "ENGINE=InnoDB");
             }
+        }
+    }
+
+    /**
+     * Returns the empty text for a table that is missing, or not this user's. MySQL's lists of tables would begin the
+     * transaction's snapshot, too early for a second fence.
+     */
+    private static String definition(Connection connection, String table) throws SQLException {
+        try {
+            return Sql.of("SHOW CREATE TABLE " + table)
+                    .rows(connection, Sql.UNTIMED, row -> row.getString(2))
+                    .get(0);
+        } catch (SQLException failure) {
+            if (SqlFailures.isNotAllowed(failure)) {
+                return "";
+            }
+            throw failure;
         }
     }
 

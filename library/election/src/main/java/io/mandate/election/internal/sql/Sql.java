@@ -44,15 +44,37 @@ public record Sql(String text, List<Object> parameters) {
     }
 
     public <T> List<T> rows(Connection connection, Duration timeout, Reader<T> reader) throws SQLException {
-        return run(connection, text, timeout, statement -> {
-            try (ResultSet row = statement.executeQuery()) {
-                List<T> rows = new ArrayList<>();
-                while (row.next()) {
-                    rows.add(reader.read(row));
+        return run(connection, text, timeout, statement -> read(statement.executeQuery(), reader));
+    }
+
+    /** Returns the first value of a query that has a row, and does not wait for a lock. */
+    public long number(Connection connection) throws SQLException {
+        return rows(connection, UNTIMED, row -> row.getLong(1)).get(0);
+    }
+
+    /** Returns the rows of all queries in a text of several statements, which do not wait for locks. */
+    public <T> List<T> rowsOfAll(Connection connection, Reader<T> reader) throws SQLException {
+        return run(connection, text, UNTIMED, statement -> {
+            List<T> rows = new ArrayList<>();
+            boolean hasRows = statement.execute();
+            while (hasRows || statement.getUpdateCount() >= 0) {
+                if (hasRows) {
+                    rows.addAll(read(statement.getResultSet(), reader));
                 }
-                return rows;
+                hasRows = statement.getMoreResults();
             }
+            return rows;
         });
+    }
+
+    private static <T> List<T> read(ResultSet result, Reader<T> reader) throws SQLException {
+        try (ResultSet row = result) {
+            List<T> rows = new ArrayList<>();
+            while (row.next()) {
+                rows.add(reader.read(row));
+            }
+            return rows;
+        }
     }
 
     private <T> T run(Connection connection, String sql, Duration timeout, Execution<T> execution) throws SQLException {
@@ -71,7 +93,7 @@ public record Sql(String text, List<Object> parameters) {
             int before = statement.getQueryTimeout();
             statement.setQueryTimeout((int) timeout.toSeconds());
             try {
-                return execution.run(statement);
+                return NetworkDeadline.within(connection, timeout, () -> execution.run(statement));
             } finally {
                 if (!statement.isClosed()) {
                     statement.setQueryTimeout(before);

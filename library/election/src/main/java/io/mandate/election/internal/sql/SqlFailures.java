@@ -5,8 +5,10 @@ import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The meaning of a database's failures, by their {@linkplain SqlStates SQLState}. */
 public final class SqlFailures {
@@ -60,15 +62,17 @@ public final class SqlFailures {
         return hasCause(failure, anyState -> true);
     }
 
+    static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+        return causes(failure).anyMatch(type::isInstance);
+    }
+
     private static boolean hasCause(Throwable failure, Predicate<String> withState) {
-        Throwable cause = failure;
-        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-            if (cause instanceof SQLException sql && withState.test(SqlStates.of(sql))) {
-                return true;
-            }
-            cause = cause.getCause();
-        }
-        return false;
+        return causes(failure)
+                .anyMatch(cause -> cause instanceof SQLException sql && withState.test(SqlStates.of(sql)));
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
     }
 
     public static boolean isTimeout(SQLException failure) {

@@ -58,6 +58,11 @@ public final class Transaction implements AutoCloseable {
         return connection;
     }
 
+    /** Whether the connection came with auto-commit, so that no earlier borrower can have left a transaction on it. */
+    public boolean isNew() {
+        return autoCommitBefore;
+    }
+
     public void commit() throws SQLException {
         connection.commit();
         committed = true;

@@ -5,6 +5,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.Statement;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 
@@ -18,6 +20,28 @@ final class Fake {
 
     static DataSource source(Callable<Connection> connections) {
         return of(DataSource.class, (self, method, arguments) -> connections.call());
+    }
+
+    /** Sees each call of a connection and of its statements, with its text if it has one. False skips the call. */
+    interface Filter {
+        boolean passes(String method, String sql) throws Exception;
+    }
+
+    static Connection before(Connection real, Filter filter) {
+        return filtered(Connection.class, real, filter);
+    }
+
+    private static <T> T filtered(Class<T> type, Object real, Filter filter) {
+        return of(type, (self, method, arguments) -> {
+            if (!filter.passes(method.getName(), arguments != null && arguments[0] instanceof String sql ? sql : "")) {
+                return null;
+            }
+            Object result = call(real, method, arguments);
+            Class<?> returned = method.getReturnType();
+            return returned == Statement.class || returned == PreparedStatement.class
+                    ? filtered(returned, result, filter)
+                    : result;
+        });
     }
 
     static Connection connection(InvocationHandler behaviour) {

@@ -1,0 +1,159 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.sql.MySqlSession;
+import io.mandate.election.internal.sql.Sql;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds and ends a predecessor on MySQL and MariaDB, on a connection that has no transaction. Named locks outlive a
+ * transaction there, and the lists of transactions need a privilege. So the tag is an uncommitted change of the
+ * {@link HolderRow}, which READ UNCOMMITTED shows to every user.
+ *
+ * <p>The isolation is changed for the session, and put back. Proxies do not keep a change for one transaction apart
+ * from that. Confined to its thread.
+ */
+final class MySqlLook implements AutoCloseable {
+    private static final int NO_SUCH_SESSION = 1094;
+
+    /** The server's clock, in microseconds. */
+    private static final String NOW = "TIMESTAMPDIFF(MICROSECOND, '2000-01-01', UTC_TIMESTAMP(6))";
+
+    /** How long after a look its KILL may arrive: the first try gets the least, and each further one twice as much. */
+    private static final long DELAY_MICROS_MIN = 250;
+
+    private static final long DELAY_MICROS_MAX = 1_024_000;
+
+    private record Sighting(HolderRow holder, long server, long micros) {}
+
+    private final FenceTable holders;
+    private final FenceTable fences;
+    private final Term term;
+    private final String isolationBefore;
+    private String isolation;
+
+    MySqlLook(FenceTable table, Term term) throws SQLException {
+        this.fences = table;
+        this.holders = table.of(HolderRow.name(table.resource()));
+        this.term = term;
+        // From the server, because a driver that keeps it locally misses what a pool has set by SQL.
+        this.isolationBefore = Sql.of(
+                        "SHOW SESSION VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')")
+                .rows(
+                        table.connection(),
+                        table.timeout(),
+                        row -> row.getString(2).replace('-', ' '))
+                .get(0);
+        this.isolation = isolationBefore;
+    }
+
+    /**
+     * Returns the predecessor that holds the row, if the committed fence admits the term. A holder's row is uncommitted
+     * if it is seen before and after a committed one that differs; {@link #end} takes the second look.
+     */
+    @Nullable
+    HolderRow predecessor() throws SQLException {
+        Sighting seen = read(holders, "UNCOMMITTED");
+        if (seen == null || !Eviction.precedes(seen.holder().fence(), term)) {
+            return null;
+        }
+        Sighting committed = read(holders, "COMMITTED");
+        if (committed != null && committed.holder().equals(seen.holder())) {
+            return null;
+        }
+        Sighting fence = read(fences, "COMMITTED");
+        if (fence != null) {
+            HolderRow its = fence.holder();
+            FenceRow row = new FenceRow(its.election(), its.token(), its.version());
+            if (row.token() > 0 && !row.isOf(term) && !Eviction.precedes(row.fence(), term)) {
+                return null;
+            }
+        }
+        return seen.holder();
+    }
+
+    /**
+     * Ends a predecessor's session, and returns whether it did. KILL can name only a session, which may have moved on
+     * to another transaction. So the server refuses a KILL that comes much later than this connection can send one, and
+     * one that has reached another server or a replica.
+     */
+    boolean end(HolderRow predecessor) throws SQLException {
+        for (long delay = DELAY_MICROS_MIN; delay <= DELAY_MICROS_MAX; delay *= 2) {
+            use("READ UNCOMMITTED");
+            try {
+                Sighting seen = select(holders);
+                if (seen == null
+                        || !seen.holder().equals(predecessor)
+                        || term.remaining().isZero()) {
+                    return false;
+                }
+                execute("KILL CONNECTION IF(" + MySqlSession.IS_WRITABLE + " AND @@server_id = " + seen.server()
+                        + " AND " + NOW + " < " + (seen.micros() + delay) + ", " + predecessor.session() + ", 0)");
+                Eviction.logEnded(fences, term, predecessor.token(), predecessor.session());
+                return true;
+            } catch (SQLException failure) {
+                if (failure.getErrorCode() != NO_SUCH_SESSION) {
+                    throw failure;
+                }
+            } finally {
+                endTransaction();
+            }
+        }
+        return false;
+    }
+
+    /** A connection whose isolation cannot be put back must not return to its pool. */
+    @Override
+    public void close() throws SQLException {
+        try {
+            use(isolationBefore);
+        } catch (SQLException failure) {
+            fences.connection().abort(Runnable::run);
+            throw failure;
+        }
+    }
+
+    private @Nullable Sighting read(FenceTable row, String level) throws SQLException {
+        use("READ " + level);
+        try {
+            return select(row);
+        } finally {
+            endTransaction();
+        }
+    }
+
+    private static @Nullable Sighting select(FenceTable table) throws SQLException {
+        List<Sighting> rows = Sql.of("SELECT " + FenceRow.COLUMNS + ", @@server_id, " + NOW + " FROM " + table.name())
+                .plus(" WHERE resource = ?", table.resource())
+                .rows(
+                        table.connection(),
+                        table.timeout(),
+                        row -> new Sighting(
+                                new HolderRow(row.getString(1), row.getLong(2), row.getLong(3)),
+                                row.getLong(4),
+                                row.getLong(5)));
+        return rows.isEmpty() ? null : rows.get(0);
+    }
+
+    private void use(String level) throws SQLException {
+        if (!level.equals(isolation)) {
+            isolation = level;
+            execute("SET SESSION TRANSACTION ISOLATION LEVEL " + level);
+        }
+    }
+
+    private void endTransaction() throws SQLException {
+        if (!fences.connection().getAutoCommit()) {
+            execute("ROLLBACK");
+        }
+    }
+
+    private void execute(String sql) throws SQLException {
+        try (Statement statement = fences.connection().createStatement()) {
+            statement.execute(sql);
+        }
+    }
+}

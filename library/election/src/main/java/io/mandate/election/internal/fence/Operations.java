@@ -1,0 +1,96 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.guard.Guard;
+import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.internal.fence.OperationTable.Found;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
+
+/** Runs each operation of one resource once, in transactions that have passed its fence. Thread-safe. */
+public final class Operations {
+    /**
+     * Counts what this process records, by the hash of the resource. It shows without a request that an operation has
+     * run none within it, by whichever guard.
+     */
+    private static final AtomicLongArray RECORDED = new AtomicLongArray(1_024);
+
+    private record Running(Thread thread, String operationId) {}
+
+    private final JdbcGuardOptions options;
+    private final GuardSchema schema;
+    private final Retention retention;
+    private final OperationPurge purge;
+    private final Set<Running> running = ConcurrentHashMap.newKeySet();
+
+    public Operations(JdbcGuardOptions options, GuardSchema schema) {
+        this.options = options;
+        this.schema = schema;
+        this.retention = Retention.declare(options.resource(), options.retentionAge(), options.retentionCount());
+        this.purge = new OperationPurge(retention);
+    }
+
+    /**
+     * Returns the result of an operation, which is run and recorded unless it was before.
+     *
+     * @throws IllegalStateException if the operation runs within itself
+     */
+    public String unlessDone(
+            Connection connection, Passage passage, String operationId, GuardedWork<Connection, String> operation)
+            throws Exception {
+        OperationTable table = new OperationTable(
+                FenceTable.of(connection, schema, options), schema.table(connection, OperationTable.NAME));
+        MySqlOperations mySql;
+        Found found;
+        try {
+            mySql = table.dialect() == Dialect.MYSQL ? MySqlOperations.of(table, passage) : null;
+            found = find(table, mySql, operationId);
+        } catch (SQLException failure) {
+            throw SqlFailures.ofTable(table.name(), failure);
+        }
+        if (found.result() != null) {
+            return found.result();
+        }
+        int counter = Math.floorMod(options.resource().hashCode(), RECORDED.length());
+        long recordedBefore = RECORDED.get(counter);
+        String result = Guard.requireResult(operationId, run(connection, operationId, operation));
+        if (RECORDED.getAndIncrement(counter) != recordedBefore) {
+            found = find(table, mySql, operationId);
+            if (found.result() != null) {
+                throw withinItself(operationId);
+            }
+        }
+        table.insert(
+                operationId, found.last() + 1, passage.term().token(), retention.base() + found.nowMillis(), result);
+        purge.run(table, mySql, found);
+        return result;
+    }
+
+    private static Found find(OperationTable table, @Nullable MySqlOperations mySql, String operationId)
+            throws SQLException {
+        return mySql == null ? table.find(operationId) : mySql.find(operationId);
+    }
+
+    private String run(Connection connection, String operationId, GuardedWork<Connection, String> operation)
+            throws Exception {
+        Running own = new Running(Thread.currentThread(), operationId);
+        if (!running.add(own)) {
+            throw withinItself(operationId);
+        }
+        try {
+            return operation.run(connection);
+        } finally {
+            running.remove(own);
+        }
+    }
+
+    private IllegalStateException withinItself(String operationId) {
+        return new IllegalStateException("operation '" + operationId + "' of " + options.resource()
+                + " began within itself, and so would run twice: give the inner operation an id of its own");
+    }
+}

@@ -1,0 +1,11 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+
+/**
+ * A transaction's passage through a fence.
+ *
+ * @param mayHaveSnapshot whether the transaction may read from a snapshot that is older than its lock, and so miss what
+ *     other transactions of its term have written
+ */
+public record Passage(Term term, Mark mark, boolean mayHaveSnapshot) {}

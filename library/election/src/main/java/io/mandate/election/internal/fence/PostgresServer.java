@@ -1,0 +1,111 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.internal.sql.DriverInternals;
+import io.mandate.election.internal.sql.Recent;
+import io.mandate.election.internal.sql.Sql;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.Transaction;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is behind a URL whose driver reports PostgreSQL. It is asked once for each user.
+ *
+ * @param isPostgres false for another product that speaks its protocol
+ * @param showsLocks whether the user may take advisory locks and read {@code pg_locks}
+ */
+record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBudget budget) {
+    /**
+     * The row of the fences' table that keeps every guard and function from ending sessions. A function cannot see that
+     * its caller came through Pgpool-II, and nobody can see that of another session.
+     */
+    static final String PGPOOL_ROW = " pgpool";
+
+    /** What ending a session does to the way between the application and the server. */
+    enum Route {
+        UNAFFECTED,
+        /** Pgpool-II takes an ended session for a shutdown of the server, and detaches the primary. */
+        FAILS_OVER,
+        UNKNOWN
+    }
+
+    private static final Recent<String, PostgresServer> ASKED = new Recent<>(256);
+
+    static PostgresServer of(Connection connection, Duration timeout) throws SQLException {
+        DatabaseMetaData metaData = connection.getMetaData();
+        String login = metaData.getUserName() + " " + metaData.getURL();
+        PostgresServer known = ASKED.get(login);
+        if (known != null) {
+            return known;
+        }
+        PostgresServer asked = ask(connection, timeout);
+        // A connection that another guard has lent cannot be asked, and the next one may.
+        return asked.route == Route.UNKNOWN ? asked : ASKED.computeIfAbsent(login, first -> asked);
+    }
+
+    /** Commits the {@link #PGPOOL_ROW} if it is due. A user who may not write does not end sessions either. */
+    void noteRoute(FenceTable table, Transaction transaction) throws SQLException {
+        if (route != Route.FAILS_OVER || table.of(PGPOOL_ROW).read("") != null) {
+            return;
+        }
+        try {
+            table.write(Sql.of("INSERT INTO " + table.name() + " (resource, election, token, version)")
+                    .plus(" VALUES (?, '-', 0, 0) ON CONFLICT DO NOTHING", PGPOOL_ROW));
+            transaction.commit();
+        } catch (SQLException failure) {
+            if (!SqlFailures.isConflict(failure) && !SqlFailures.isNotAllowed(failure)) {
+                throw failure;
+            }
+        }
+    }
+
+    private static PostgresServer ask(Connection connection, Duration timeout) throws SQLException {
+        String version = Sql.of("SELECT version()")
+                .rows(connection, timeout, row -> row.getString(1))
+                .get(0);
+        if (!version.startsWith("PostgreSQL ")
+                || !version.contains(", compiled by ")
+                || version.contains("-YB-")
+                || version.contains("Redshift")) {
+            return new PostgresServer(false, false, Route.UNAFFECTED, new TagBudget());
+        }
+        boolean showsLocks = Sql.of("SELECT has_table_privilege('pg_catalog.pg_locks', 'SELECT') AND count(*) = 3"
+                        + " FROM pg_catalog.pg_proc WHERE has_function_privilege(oid, 'EXECUTE') AND pronargs < 2"
+                        + " AND proname IN ('pg_try_advisory_xact_lock_shared', 'pg_try_advisory_xact_lock',"
+                        + " 'pg_lock_status')")
+                .rows(connection, timeout, row -> row.getBoolean(1))
+                .get(0);
+        return new PostgresServer(true, showsLocks, route(connection), new TagBudget());
+    }
+
+    private static Route route(Connection connection) throws SQLException {
+        String pgpool =
+                show(connection, "SHOW pool_version /* Mandate looks for Pgpool-II; an error here is normal */");
+        if (pgpool == null) {
+            return Route.UNKNOWN;
+        }
+        boolean isHarmless = pgpool.isEmpty()
+                || ("off".equals(show(connection, "PGPOOL SHOW failover_on_backend_shutdown"))
+                        && "off".equals(show(connection, "PGPOOL SHOW failover_on_backend_error")));
+        return isHarmless ? Route.UNAFFECTED : Route.FAILS_OVER;
+    }
+
+    /** Returns the empty text if nobody knows the setting, and null if the driver cannot ask. */
+    private static @Nullable String show(Connection connection, String sql) throws SQLException {
+        Savepoint before = connection.setSavepoint();
+        String value;
+        try {
+            value = DriverInternals.simpleQuery(connection, sql);
+        } catch (SQLException unknown) {
+            // If the connection has failed instead, so does this.
+            connection.rollback(before);
+            value = "";
+        }
+        connection.releaseSavepoint(before);
+        return value;
+    }
+}

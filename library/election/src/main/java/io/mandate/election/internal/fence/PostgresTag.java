@@ -1,0 +1,72 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.sql.Sql;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Four shared advisory locks of a transaction, which show its term to every role in {@code pg_locks}. The upper half of
+ * each key is a part of the hash of a name. The lower halves are the token's upper half, its lower half, the counter
+ * with a hash of the election, and 0. Release 0.0.4 takes and reads the first three.
+ */
+record PostgresTag(long highKey, long lowKey, long originKey) {
+    static final long HALF = 0xFFFF_FFFFL;
+
+    private static final int COUNTER_BITS = 14;
+
+    static PostgresTag ofResource(String resource) {
+        ByteBuffer hash = ByteBuffer.wrap(Eviction.hash(resource));
+        // The two lowest bits keep the four keys apart.
+        return new PostgresTag(
+                hash.getInt() & (HALF - 3), (hash.getInt() & (HALF - 3)) + 1, (hash.getInt() & (HALF - 3)) + 2);
+    }
+
+    /** Returns the tag that stands for all further resources of a transaction that has fenced many. */
+    static PostgresTag ofBatch(Term term) {
+        return ofResource(" batch " + term.election());
+    }
+
+    /**
+     * An SQL expression. It only tries, so that an application's own lock with one of the keys cannot block a write.
+     */
+    Sql take(Term term) {
+        String lock = "pg_try_advisory_xact_lock_shared(?)";
+        return Sql.of(
+                "ARRAY[" + String.join(", ", lock, lock, lock, lock) + "]",
+                high(term),
+                (lowKey << 32) | (term.token() & HALF),
+                (originKey << 32) | (electionOf(term) << COUNTER_BITS) | Eviction.counterOf(term),
+                ofAnyTerm());
+    }
+
+    /** An SQL condition: no other session has this tag. It takes exclusive locks, which must be released at once. */
+    Sql isNobodyElses(Term term) {
+        return Sql.of("pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock(?)", ofAnyTerm(), high(term));
+    }
+
+    /** Reads a tag. It has no room for the name of another election, which is taken for the term's former one. */
+    static Fence fenceOf(long token, long origin, Term term) {
+        List<String> former = TermAccess.stateOf(term).origin().formerElections();
+        String otherElection = former.isEmpty() ? "" : former.get(0);
+        return new Fence(
+                origin >>> COUNTER_BITS == electionOf(term) ? term.election() : otherElection,
+                token,
+                (origin % (1 << COUNTER_BITS)) << TermOrigin.TERM_BITS);
+    }
+
+    private long high(Term term) {
+        return (highKey << 32) | (term.token() >>> 32);
+    }
+
+    private long ofAnyTerm() {
+        return (highKey + 3) << 32;
+    }
+
+    private static long electionOf(Term term) {
+        return Integer.toUnsignedLong(term.election().hashCode() * 0x9E37_79B9) >>> COUNTER_BITS;
+    }
+}

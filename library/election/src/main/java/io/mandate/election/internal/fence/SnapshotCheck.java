@@ -1,0 +1,94 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.sql.GuardLog;
+import io.mandate.election.internal.sql.Sql;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.spi.retry.LogText;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+
+/**
+ * Keeps E14 on MySQL and MariaDB. At REPEATABLE READ, a transaction locks the current row of the fence, and goes on
+ * reading from the snapshot of its first read. Every guarded write changes that row, so the snapshot's copy shows which
+ * writes the snapshot has.
+ *
+ * <p>The snapshot must have the last write of the earlier terms. Once a term has taken the fence, the fence no longer
+ * shows that write. So the term notes it in the resource's <em>hand-over row</em>:
+ *
+ * <pre>
+ * resource            election                 token          version
+ * " handover HASH"    the token before         the term's     the version before
+ * </pre>
+ *
+ * <p>Keyed locks note nothing, so that their resources expire whole. Their snapshots must have a write of the term
+ * itself then. Stamps repeat after 32,767 writes of a process, so an older copy of the same term passes by that chance.
+ */
+final class SnapshotCheck {
+    private static final Logger LOG = GuardLog.of("SnapshotCheck");
+
+    /** What a snapshot without the row has, and what the row is before its first term. */
+    private static final FenceRow NONE = new FenceRow("", 0, 0);
+
+    private static final AtomicBoolean WARNED = new AtomicBoolean();
+
+    private SnapshotCheck() {}
+
+    /**
+     * Compares the snapshot with a row that this transaction has locked, and not changed since it read it.
+     *
+     * @throws SQLTransactionRollbackException if the snapshot may lack a write of an earlier term
+     */
+    static void requireEarlierTerms(FenceTable table, Term term, FenceRow current) throws SQLException {
+        if (current.token() == 0) {
+            return;
+        }
+        FenceRow copy = Objects.requireNonNullElse(table.read(""), NONE);
+        if (copy.equals(current)) {
+            return;
+        }
+        if (!current.isOf(term) || !(copy.isOf(term) || wasHandedOver(table, term, copy))) {
+            throw new SQLTransactionRollbackException(
+                    "this transaction reads from a snapshot that lacks what an earlier term wrote to "
+                            + table.resource() + ": run the transaction again; to avoid this, take all locks and"
+                            + " fences before the first read, or use READ COMMITTED",
+                    SqlFailures.SERIALIZATION_FAILURE);
+        }
+        if (WARNED.compareAndSet(false, true)) {
+            LOG.warn(
+                    "snapshot-older-than-fence resource=\"{}\" cause=\"another transaction of this term has written"
+                            + " since the snapshot, which does not show that\" remedy=\"if they share data, use READ"
+                            + " COMMITTED, or pass this fence first in the transaction\"",
+                    LogText.escaped(table.resource()));
+        }
+    }
+
+    /** Called before a term replaces a row. */
+    static void noteHandOver(FenceTable table, Term term, FenceRow before) throws SQLException {
+        if (FenceExpiry.concerns(term)) {
+            return;
+        }
+        FenceRow note = note(term, before);
+        table.write(Sql.of("INSERT INTO " + table.name() + " (resource, election, token, version)")
+                .plus(" VALUES (?, ?, ?, ?)", name(table), note.election(), note.token(), note.version())
+                .plus(" ON DUPLICATE KEY UPDATE election = ?, token = ?,", note.election(), note.token())
+                .plus(" version = ?", note.version()));
+    }
+
+    private static boolean wasHandedOver(FenceTable table, Term term, FenceRow copy) throws SQLException {
+        return !FenceExpiry.concerns(term)
+                && note(term, copy).equals(table.of(name(table)).read(" FOR UPDATE"));
+    }
+
+    private static FenceRow note(Term term, FenceRow before) {
+        return new FenceRow(Long.toString(before.token()), term.token(), before.version());
+    }
+
+    private static String name(FenceTable table) {
+        return " handover " + HexFormat.of().formatHex(Eviction.hash(table.resource()), 0, 16);
+    }
+}

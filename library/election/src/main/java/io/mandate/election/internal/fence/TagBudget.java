@@ -1,0 +1,74 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.sql.Recent;
+import io.mandate.election.internal.sql.Sql;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Limits the tags of each transaction on one server. All databases share one table of locks, which by default has room
+ * for 64 for each connection. So a transaction tags its first resources, then the batches of its first terms, and then
+ * nothing: 48 locks at most.
+ *
+ * <p>The count is kept here, by the transaction's id, because a setting on the server would pin the connection in some
+ * proxies. Thread-safe.
+ */
+final class TagBudget {
+    static final int RESOURCES_MAX = 8;
+    private static final int BATCHES_MAX = 4;
+
+    /** More transactions than a process has open at a time. */
+    private static final int TRANSACTIONS_MAX = 1_024;
+
+    /** Transactions that a statement names as having used a budget up; one that is forgotten is named again. */
+    private static final int NAMED_MAX = 16;
+
+    private record Tags(Set<String> resources, Set<String> batches) {}
+
+    private final Recent<Long, Tags> taken = new Recent<>(TRANSACTIONS_MAX);
+    private final Set<Long> withAllResources = new LinkedHashSet<>();
+    private final Set<Long> withAllBatches = new LinkedHashSet<>();
+
+    /** An SQL expression that takes the tag that the transaction can still afford. */
+    synchronized Sql take(PostgresTag resource, PostgresTag batch, Term term) {
+        if (withAllResources.isEmpty()) {
+            return resource.take(term);
+        }
+        return Sql.of("CASE WHEN txid_current() <> ALL (?::text::bigint[]) THEN ", array(withAllResources))
+                .plus(resource.take(term))
+                .plus(" WHEN txid_current() <> ALL (?::text::bigint[]) THEN ", array(withAllBatches))
+                .plus(batch.take(term))
+                .plus(" ELSE ARRAY[false] END");
+    }
+
+    /** Notes that a transaction has evaluated {@link #take}. */
+    synchronized void count(long transaction, String resource, Term term) {
+        Tags tags = taken.computeIfAbsent(transaction, first -> new Tags(new HashSet<>(), new HashSet<>()));
+        if (tags.resources().size() < RESOURCES_MAX) {
+            tags.resources().add(term.token() + " " + resource);
+        } else if (tags.batches().size() < BATCHES_MAX) {
+            tags.batches().add(term.token() + " " + term.election());
+        }
+        if (tags.resources().size() == RESOURCES_MAX) {
+            name(withAllResources, transaction);
+        }
+        if (tags.batches().size() == BATCHES_MAX) {
+            name(withAllBatches, transaction);
+        }
+    }
+
+    private static void name(Set<Long> named, long transaction) {
+        named.remove(transaction);
+        named.add(transaction);
+        if (named.size() > NAMED_MAX) {
+            named.remove(named.iterator().next());
+        }
+    }
+
+    private static String array(Set<Long> transactions) {
+        return transactions.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}"));
+    }
+}

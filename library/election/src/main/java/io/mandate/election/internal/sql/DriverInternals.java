@@ -1,0 +1,77 @@
+package io.mandate.election.internal.sql;
+
+import java.lang.reflect.InvocationTargetException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that the guard asks of a driver beyond JDBC. Each method returns null with another driver, with a version that
+ * lacks the method, or with a connection that cannot be unwrapped; its caller then takes the cautious way.
+ */
+public final class DriverInternals {
+    /** The constant {@code QueryExecutor.QUERY_EXECUTE_AS_SIMPLE} of PostgreSQL's driver. */
+    private static final int AS_SIMPLE_QUERY = 1024;
+
+    private DriverInternals() {}
+
+    /** Whether the last answer of MySQL said that a transaction is under way, as Connector/J has noted it. */
+    public static @Nullable Boolean isInTransaction(Connection connection) throws SQLException {
+        Object own = unwrapped(connection, "com.mysql.cj.jdbc.JdbcConnection");
+        try {
+            return own == null
+                    ? null
+                    : (Boolean) get(get(get(own, "getSession"), "getServerSession"), "inTransactionOnServer");
+        } catch (ReflectiveOperationException | ClassCastException otherVersion) {
+            return null;
+        }
+    }
+
+    /** Returns the first value of a query that is sent in PostgreSQL's simple protocol, where proxies answer SHOW. */
+    public static @Nullable String simpleQuery(Connection connection, String sql) throws SQLException {
+        if (!(unwrapped(connection, "org.postgresql.PGConnection") instanceof Connection own)) {
+            return null;
+        }
+        try (Statement statement = own.createStatement()) {
+            statement
+                    .getClass()
+                    .getMethod("executeWithFlags", String.class, int.class)
+                    .invoke(statement, sql, AS_SIMPLE_QUERY);
+            ResultSet row = statement.getResultSet();
+            return row != null && row.next() ? row.getString(1) : null;
+        } catch (InvocationTargetException thrown) {
+            if (thrown.getCause() instanceof SQLException failure) {
+                throw failure;
+            }
+            return null;
+        } catch (ReflectiveOperationException otherVersion) {
+            return null;
+        }
+    }
+
+    private static Object get(Object target, String method) throws ReflectiveOperationException {
+        return target.getClass().getMethod(method).invoke(target);
+    }
+
+    /** The driver may be visible to the pool, to the application or to the guard alone. */
+    private static @Nullable Object unwrapped(Connection connection, String typeName) throws SQLException {
+        for (ClassLoader loader : new ClassLoader[] {
+            connection.getClass().getClassLoader(),
+            Thread.currentThread().getContextClassLoader(),
+            DriverInternals.class.getClassLoader()
+        }) {
+            try {
+                Class<?> type = Class.forName(typeName, false, loader);
+                if (connection.isWrapperFor(type)) {
+                    return connection.unwrap(type);
+                }
+            } catch (ClassNotFoundException | SQLFeatureNotSupportedException notHere) {
+                // The next loader may have it.
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,66 @@
+package io.mandate.election.internal.sql;
+
+import java.net.SocketTimeoutException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
+
+/**
+ * Ends a statement whose query timeout has no effect. The drivers of PostgreSQL and MySQL cancel a statement by a
+ * second connection, which some proxies drop or send to another server. Giving up on the socket always works, and
+ * closes the connection.
+ */
+final class NetworkDeadline {
+    /** The time that a cancel request gets to connect and to take effect. */
+    private static final Duration MARGIN = Duration.ofSeconds(3);
+
+    interface Call<T> {
+        T run() throws SQLException;
+    }
+
+    private NetworkDeadline() {}
+
+    static <T> T within(Connection connection, Duration timeout, Call<T> call) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        int limitMillis = (int) timeout.plus(MARGIN).toMillis();
+        int beforeMillis = dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL ? presentMillis(connection) : -1;
+        if (beforeMillis < 0 || (beforeMillis > 0 && beforeMillis <= limitMillis)) {
+            return call.run();
+        }
+        connection.setNetworkTimeout(Runnable::run, limitMillis);
+        try {
+            return call.run();
+        } catch (SQLException failure) {
+            throw SqlFailures.hasCause(failure, SocketTimeoutException.class) ? notCancelled(failure) : failure;
+        } finally {
+            restore(connection, beforeMillis);
+        }
+    }
+
+    /** Returns -1 if the driver has no such timeout. */
+    private static int presentMillis(Connection connection) throws SQLException {
+        try {
+            return connection.getNetworkTimeout();
+        } catch (SQLFeatureNotSupportedException none) {
+            return -1;
+        }
+    }
+
+    private static void restore(Connection connection, int millis) {
+        try {
+            connection.setNetworkTimeout(Runnable::run, millis);
+        } catch (SQLException closed) {
+            // Only a closed connection refuses, and its statement's failure says why.
+        }
+    }
+
+    /** Keeps the state of a broken connection, by which a pool knows to discard it. */
+    private static SQLException notCancelled(SQLException failure) {
+        return new SQLTimeoutException(
+                "the statement was not cancelled in time, so its connection was closed",
+                failure.getSQLState(),
+                failure);
+    }
+}

@@ -1,0 +1,137 @@
+package io.mandate.store.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * E14: at REPEATABLE READ, a transaction reads every write of earlier terms after its fence, or fails as a conflict.
+ */
+@ParameterizedClass
+@ValueSource(strings = {"PostgreSQL", "MariaDB", "MySQL", "MariaDB functions", "MySQL functions"})
+@Tag("servers")
+@Timeout(180)
+class GuardSnapshotTest {
+    private final GuardedDatabase database;
+
+    GuardSnapshotTest(String way) throws SQLException {
+        database = new GuardedDatabase(way);
+    }
+
+    @AfterEach
+    void close() throws SQLException {
+        database.close();
+    }
+
+    private void assertConflict(Connection connection, String resource, long token) throws SQLException {
+        assertThatThrownBy(() -> database.fence(connection, resource, token))
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        conflict -> assertThat(conflict.getSQLState()).isEqualTo("40001"));
+        connection.rollback();
+    }
+
+    private void onlyInnoDb() {
+        assumeFalse(database.isPostgres, "it fails every write of a row that has changed since the snapshot");
+    }
+
+    @Test
+    void aSnapshotThatLacksAWriteOfAnEarlierTermIsAConflictAndTheNextTryReadsIt() throws SQLException {
+        Connection beforeTheResource = database.reading();
+        database.withdraw("account", 1);
+        Connection betweenTwoWrites = database.reading();
+        database.withdraw("account", 1);
+
+        assertConflict(beforeTheResource, "account", 2);
+        assertConflict(betweenTwoWrites, "account", 2);
+
+        database.balance(betweenTwoWrites);
+        database.fence(betweenTwoWrites, "account", 2);
+        assertThat(database.balance(betweenTwoWrites)).isEqualTo(80);
+    }
+
+    @Test
+    void anotherTransactionOfTheTermDoesNotHideThatTheSnapshotIsOld() throws SQLException {
+        database.withdraw("account", 1);
+        Connection old = database.reading();
+        database.withdraw("account", 1);
+        database.withdraw("account", 2);
+
+        assertConflict(old, "account", 2);
+    }
+
+    @Test
+    void jobsOfOneTermGoOnWhoseSnapshotsHaveAllEarlierTerms() throws SQLException {
+        onlyInnoDb();
+        database.withdraw("account", 1);
+        Connection beforeTheTerm = database.reading();
+        database.withdraw("account", 2);
+        Connection withinTheTerm = database.reading();
+        database.withdraw("account", 2);
+        database.withdraw("new", 2);
+
+        for (Connection job : new Connection[] {beforeTheTerm, withinTheTerm}) {
+            database.fence(job, "account", 2);
+            database.fence(job, "new", 2);
+            job.commit();
+        }
+
+        assertThat(database.balance(database.begin())).isEqualTo(60);
+    }
+
+    @Test
+    void theFirstFenceBeginsNoSnapshotThatWouldBeTooOldForTheSecond() throws SQLException {
+        onlyInnoDb();
+        database.withdraw("from", 1);
+        database.withdraw("to", 1);
+        Connection transfer = database.begin();
+
+        database.fence(transfer, "from", 2);
+        database.withdraw("to", 1);
+        database.fence(transfer, "to", 2);
+
+        assertThat(database.balance(transfer)).isEqualTo(70);
+    }
+
+    @Test
+    void onceSeesWhatItsTermHasRecordedSinceTheSnapshot() throws SQLException {
+        onlyInnoDb();
+        Connection old = database.reading();
+        Connection other = database.begin();
+        database.once(other, "us", 1, "remind");
+        other.commit();
+
+        assertThat(database.once(old, "us", 1, "remind")).isFalse();
+        assertThat(database.once(old, "us", 1, "bill")).isTrue();
+        assertThat(database.once(old, "us", 1, "bill")).isFalse();
+        old.commit();
+
+        assertThat(Queries.rows(other, "SELECT operation_number, operation_id FROM mandate_operation ORDER BY 1"))
+                .hasToString("[[1, remind], [2, bill]]");
+    }
+
+    @Test
+    void aSnapshotThatThePoolHasLeftOnAConnectionIsNotRead() throws SQLException {
+        assumeFalse(database.usesFunctions);
+        database.withdraw("account", 1);
+        Connection pooled = database.reading();
+        DataSource withoutRollback = Fake.source(() -> Fake.before(pooled, (method, sql) -> !method.equals("close")));
+        database.withdraw("account", 1);
+
+        int balance =
+                JdbcGuard.on(withoutRollback).resource("account").build().update(database.term(2), database::balance);
+
+        assertThat(balance).isEqualTo(80);
+    }
+}
