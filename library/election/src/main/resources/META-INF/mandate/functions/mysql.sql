@@ -299,8 +299,8 @@ BEGIN
     DECLARE EXIT HANDLER FOR 1205 BEGIN
       ROLLBACK AND NO CHAIN NO RELEASE;
       CALL mandate_internal_evict(name, term);
-      SET why = LEFT(CONCAT('try again, by mandate_begin; ending a stale session of another user needs ',
-        'CONNECTION_ADMIN. Still locked: ', name), 128);
+      SET why = LEFT(CONCAT('try again, by mandate_begin; it ends a stale session if both have one user. ',
+        'Still locked: ', name), 128);
       SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205, MESSAGE_TEXT = why;
     END;
     CALL mandate_internal_lock(name, term);

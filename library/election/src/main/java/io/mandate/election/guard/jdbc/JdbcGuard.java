@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * equivalent), the guard retries the whole transaction, including the work, for up to {@value #TRIES_MAX} attempts in
  * all.
  *
+ * <p>What a transaction reads after its fence includes every write of earlier terms. If it has a snapshot that lacks
+ * one, the fence fails with SQLState 40001.
+ *
  * <p>On PostgreSQL, MySQL and MariaDB, a new leader waits 50 ms for guarded transactions that have a smaller token, and
  * then {@linkplain JdbcGuardBuilder#endStaleTransactions ends their sessions}.
  *
