@@ -45,7 +45,8 @@ class ReleasesTest {
         try (Stream<Path> directories = Files.list(Path.of("released"))) {
             List<Path> releases =
                     directories.filter(Files::isDirectory).sorted().toList();
-            assertThat(releases).contains(Path.of("released/1230f2af"), Path.of("released/771cf597"));
+            assertThat(releases)
+                    .contains(Path.of("released/1230f2af"), Path.of("released/771cf597"), Path.of("released/076d16a0"));
             return releases;
         }
     }
