@@ -11,7 +11,8 @@ public enum Release {
     /** Only its library has fixtures here. */
     FIRST("5c16062"),
     SECOND("1230f2af"),
-    THIRD("771cf597");
+    THIRD("771cf597"),
+    FOURTH("076d16a0");
 
     private final String commit;
 

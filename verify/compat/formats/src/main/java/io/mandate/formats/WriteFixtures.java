@@ -1,15 +1,20 @@
 package io.mandate.formats;
 
+import io.mandate.election.Term;
 import io.mandate.formats.files.FileTrees;
+import io.mandate.formats.library.ChangesFixture;
 import io.mandate.formats.library.GuardedLedger;
 import io.mandate.formats.library.JobsFixture;
 import io.mandate.formats.library.KeysFixture;
 import io.mandate.formats.library.RecordsFixture;
+import io.mandate.formats.library.SqlFixture;
 import io.mandate.formats.node.ClusterFixture;
 import io.mandate.formats.stores.RecordServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 
 /** Has the release of Mandate on the class path write all fixtures. The script {@code write} runs it. */
 public final class WriteFixtures {
@@ -26,9 +31,10 @@ public final class WriteFixtures {
             ClusterFixture.write(node, scratch.resolve("cluster"));
             KeysFixture.write(Files.createDirectory(target.resolve("keys")), scratch.resolve("keys"));
             Path guards = Files.createDirectory(target.resolve("guards"));
+            Map<GuardedLedger.Kind, Term> writers = new EnumMap<>(GuardedLedger.Kind.class);
             for (GuardedLedger.Kind kind : GuardedLedger.Kind.values()) {
                 if (release.isAtLeast(kind.since())) {
-                    GuardedLedger.write(kind, guards, scratch.resolve(kind.name()));
+                    writers.put(kind, GuardedLedger.write(kind, guards, scratch.resolve(kind.name())));
                 }
             }
             Path records = Files.createDirectory(target.resolve("records"));
@@ -42,6 +48,12 @@ public final class WriteFixtures {
                 JobsFixture.write(Files.createDirectory(target.resolve("jobs")), scratch.resolve("jobs"));
                 RecordsFixture.writeBoundLease(records.resolve(RecordsFixture.BOUND));
                 Files.writeString(target.resolve("keys/process-mark.txt"), KeysFixture.processMarkFile() + "\n");
+            }
+            if (release.isAtLeast(Release.FOURTH)) {
+                ClusterFixture.writeMarkOfNewerDisk(node.resolve("marks"));
+                GuardedLedger.saveWriters(writers, guards);
+                ChangesFixture.write(Files.createDirectory(target.resolve("changes")), scratch.resolve("changes"));
+                SqlFixture.write(Files.createDirectory(target.resolve("sql")));
             }
         } finally {
             FileTrees.delete(scratch);

@@ -98,6 +98,18 @@ class DataDirectoryTest {
         }
     }
 
+    /** Without the log and the snapshots of group 0, only the file {@code high-water} knows of the users. */
+    @ParameterizedTest
+    @EnumSource(from = "FOURTH")
+    void aForcedStartKnowsThatTheStoreHadAuthentication(Release release) throws IOException {
+        FileTrees.unzip(release.fixture("node/cluster.zip"), directory);
+        FileTrees.delete(directory.resolve("a/log"));
+        FileTrees.delete(directory.resolve("a/snapshots/0"));
+
+        assertThatThrownBy(() -> Restore.forceNewCluster(FixtureNodes.alone(directory.resolve("a"))))
+                .hasMessageContaining("authentication was enabled");
+    }
+
     /** Two groups are decades ahead of the time. A restore refuses such a backup unless it finds their leads in it. */
     @ParameterizedTest
     @EnumSource(from = "THIRD")
@@ -113,7 +125,10 @@ class DataDirectoryTest {
     @ParameterizedTest
     @CsvSource({
         "THIRD, untrusted, its data differ from those of the majority",
-        "THIRD, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk"
+        "THIRD, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
+        "FOURTH, untrusted, its data differ from those of the majority",
+        "FOURTH, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
+        "FOURTH, newer-than-cluster, the leader lacks its entry 7"
     })
     void aDirectoryThatTheReleaseHasMarkedDoesNotStart(Release release, String mark, String reason) throws IOException {
         FileTrees.unzip(release.fixture("node/restored.zip"), directory);

@@ -1,37 +1,101 @@
 package io.mandate.formats;
 
+import static io.mandate.formats.Writer.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchException;
 
-import io.mandate.election.Term;
-import io.mandate.election.guard.Guard;
-import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.guard.jdbc.GuardFunctions;
 import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.spi.TermText;
+import io.mandate.formats.library.SqlFixture;
+import io.mandate.formats.stores.Database;
 import io.mandate.formats.stores.HttpStore;
 import io.mandate.formats.stores.ObjectProtocol;
 import io.mandate.testkit.internal.StoppedTerm;
-import java.io.IOException;
 import java.net.URI;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.sql.SQLException;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.BiFunction;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The jars of a release and the present guards write one resource in turn, as during an upgrade. */
+/** The guards and SQL functions of a release and the present ones write one resource in turn, as during an upgrade. */
 @Tag("servers")
-@Timeout(120)
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GuardsBesideReleaseTest {
     private static final long MOVED = 5_000_000_000_000_001L;
+
+    enum Server {
+        POSTGRESQL,
+        MARIADB,
+        MYSQL;
+
+        /** A new database with an empty ledger. */
+        Database open() throws Exception {
+            Database database = switch (this) {
+                case POSTGRESQL -> Database.postgresql();
+                case MARIADB -> Database.mariaDb();
+                case MYSQL -> Database.mySql();
+            };
+            database.createLedger();
+            return database;
+        }
+
+        void installFunctionsOf(Release release, Database database) throws Exception {
+            String script = SqlFixture.scriptOf(this == POSTGRESQL ? GuardFunctions.POSTGRESQL : GuardFunctions.MYSQL);
+            database.run(Files.readString(release.fixture("sql/" + script)));
+        }
+    }
+
+    /** How a program writes to a database. */
+    enum Way {
+        GUARD,
+        GUARD_IN_CALLERS_TRANSACTION,
+        FUNCTIONS;
+
+        Writer of(Release release, Server server, Database database) throws Exception {
+            if (this != FUNCTIONS) {
+                return Writer.guardOf(release, database.source(), this != GUARD);
+            }
+            server.installFunctionsOf(release, database);
+            return new FunctionsWriter(database.source());
+        }
+
+        Writer ofToday(Database database) {
+            if (this != FUNCTIONS) {
+                return Writer.presentGuard(database.source(), this != GUARD);
+            }
+            GuardFunctions.install(database.source());
+            return new FunctionsWriter(database.source());
+        }
+    }
+
+    /** Each way of a release with each present one. A database has only one set of functions. */
+    static Stream<Arguments> pairs() {
+        return Release.THIRD
+                .andLater()
+                .flatMap(release -> Stream.of(Way.values())
+                        .filter(released -> released != Way.FUNCTIONS || release.isAtLeast(Release.FOURTH))
+                        .flatMap(released -> Stream.of(Way.values())
+                                .filter(present -> released != Way.FUNCTIONS || present != Way.FUNCTIONS)
+                                .flatMap(present -> Stream.of(Server.values())
+                                        .map(server -> Arguments.of(server, release, released, present)))));
+    }
+
+    static Stream<Arguments> releasesWithFunctions() {
+        return Release.FOURTH
+                .andLater()
+                .flatMap(release -> Stream.of(Server.values()).map(server -> Arguments.of(server, release)));
+    }
 
     @ParameterizedTest
     @EnumSource(from = "SECOND")
@@ -47,45 +111,122 @@ class GuardsBesideReleaseTest {
         }
     }
 
-    private static Term term(int counter, long token) {
-        TermOrigin origin = new TermOrigin(token, TermOrigin.writer(counter, token), token, List.of());
-        return StoppedTerm.of(ReleasedWriter.ELECTION, "present", token, origin);
+    @ParameterizedTest(name = "{0}: {2} of {1} beside the present {3}")
+    @MethodSource("pairs")
+    void onADatabase(Server server, Release release, Way ofRelease, Way ofToday) throws Exception {
+        try (Database database = server.open()) {
+            Writer released = ofRelease.of(release, server, database);
+            Writer present = ofToday.ofToday(database);
+
+            writeInTurn(release, released, present);
+            assertThat(database.ledger()).isEqualTo("a\nb\nmoved\n");
+
+            // Earlier releases neither tag their transactions nor end those of others.
+            if (release.isAtLeast(Release.FOURTH)) {
+                assertEnded(released, 2, MOVED + 1, () -> present.once(term(2, MOVED + 2), "c", "successor"));
+                assertEnded(present, 2, MOVED + 3, () -> released.once(term(2, MOVED + 4), "d", "successor"));
+                assertThat(database.ledger()).isEqualTo("a\nb\nmoved\nc\nd\n");
+            }
+        }
+    }
+
+    @ParameterizedTest(name = "{0}: those of {1}")
+    @MethodSource("releasesWithFunctions")
+    void thePresentFunctionsAreInstalledOverThoseOfARelease(Server server, Release release) throws Exception {
+        try (Database installed = server.open();
+                Database migrated = server.open()) {
+            upgradeFunctions(server, release, installed, () -> GuardFunctions.install(installed.source()));
+            GuardFunctions present = server == Server.POSTGRESQL ? GuardFunctions.POSTGRESQL : GuardFunctions.MYSQL;
+            upgradeFunctions(server, release, migrated, () -> migrated.run(present.script()));
+        }
+    }
+
+    private interface Installation {
+        void run() throws SQLException;
+    }
+
+    /**
+     * The installation comes while a transaction that has passed the released fence is frozen. On MySQL it comes after
+     * that transaction, because MySQL replaces no procedure that an open transaction has called.
+     */
+    private static void upgradeFunctions(Server server, Release release, Database database, Installation installation)
+            throws Exception {
+        Writer functions = Way.FUNCTIONS.of(release, server, database);
+        functions.once(term(1, 5), "a", "released");
+
+        Callable<String> upgradedSuccessor = () -> {
+            installation.run();
+            return functions.once(term(1, 7), "b", "successor");
+        };
+        if (server == Server.MYSQL) {
+            assertThat(upgradedSuccessor.call()).isEqualTo("successor");
+        } else {
+            assertEnded(functions, 1, 6, upgradedSuccessor);
+        }
+
+        assertThat(functions.once(term(1, 6), "c", "stale")).isEqualTo(REFUSED);
+        assertThat(functions.once(term(1, 7), "a", "again")).isEqualTo("released");
+        assertThat(database.ledger()).isEqualTo("a\nb\n");
+    }
+
+    private static String term(int counter, long token) {
+        return term(counter, token, token);
+    }
+
+    /** Terms of one counter and token differ in their random bits. */
+    private static String term(int counter, long token, long random) {
+        TermOrigin origin = new TermOrigin(token, TermOrigin.writer(counter, random), token, List.of());
+        return TermText.of(StoppedTerm.of(GuardWriter.ELECTION, "writer", token, origin));
     }
 
     private static void writeInTurn(Release release, URI resource) throws Exception {
-        Guard<?> present = ReleasedWriter.guardOf(resource);
-        try (URLClassLoader jars = jarsOf(release)) {
-            @SuppressWarnings("unchecked") // The class of another loader has only the JDK's types in common.
-            BiFunction<Long, String, String> released =
-                    (BiFunction<Long, String, String>) jars.loadClass(ReleasedWriter.class.getName())
-                            .getConstructor(URI.class)
-                            .newInstance(resource);
-
-            present.once(term(1, 5), "a", draft -> "present");
-            assertThat(released.apply(4L, "b")).isEqualTo("refused");
-            assertThat(released.apply(5L, "b")).isEqualTo("released");
-            assertThatThrownBy(() -> present.fence(term(1, 5)))
-                    .as("the term before the release's, with the same token")
-                    .isInstanceOf(StaleTokenException.class);
-
-            assertThat(released.apply(6L, "a")).isEqualTo("present");
-            assertThat(present.once(term(1, 7), "b", draft -> "again")).isEqualTo("released");
-
-            present.fence(term(2, MOVED));
-            assertThat(released.apply(8L, "c")).isEqualTo("refused");
-        }
+        writeInTurn(release, Writer.guardOf(release, resource, false), Writer.presentGuard(resource, false));
     }
 
-    private static URLClassLoader jarsOf(Release release) throws IOException {
-        String builds = Objects.requireNonNull(
-                System.getenv("RELEASED_BUILDS"), "RELEASED_BUILDS is not set: see verify/servers/install");
-        List<URL> path = new ArrayList<>();
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(builds, release.toString(), "lib"))) {
-            for (Path jar : jars) {
-                path.add(jar.toUri().toURL());
-            }
+    private static void writeInTurn(Release release, Writer released, Writer present) throws Exception {
+        assertThat(present.once(term(1, 5), "a", "present")).isEqualTo("present");
+        assertThat(released.once(term(1, 4), "b", "stale")).isEqualTo(REFUSED);
+        if (release.isAtLeast(Release.FOURTH)) {
+            assertThat(released.once(term(1, 5, 99), "b", "stale"))
+                    .as("another term with the same token")
+                    .isEqualTo(REFUSED);
         }
-        path.add(ReleasedWriter.class.getProtectionDomain().getCodeSource().getLocation());
-        return new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        assertThat(released.once(term(1, 5), "b", "released")).isEqualTo("released");
+        assertThat(present.once(term(1, 5, 99), "c", "stale"))
+                .as("another term with the same token")
+                .isEqualTo(REFUSED);
+        assertThat(present.once(term(1, 5), "a", "again"))
+                .as("the same term, which only a release that knows writers leaves in the fence")
+                .isEqualTo(release.isAtLeast(Release.FOURTH) ? "present" : REFUSED);
+
+        assertThat(released.once(term(1, 6), "a", "again")).isEqualTo("present");
+        assertThat(present.once(term(1, 5), "c", "stale")).isEqualTo(REFUSED);
+        assertThat(present.once(term(1, 7), "b", "again")).isEqualTo("released");
+        assertThat(released.once(term(1, 6), "c", "stale")).isEqualTo(REFUSED);
+
+        assertThat(present.once(term(2, MOVED), "moved", "present")).isEqualTo("present");
+        assertThat(released.once(term(1, 8), "c", "stale")).isEqualTo(REFUSED);
+    }
+
+    /**
+     * The work of the frozen writer lasts until its successor has returned, so the successor can write only if it ends
+     * that transaction. The frozen writer then fails or is refused.
+     */
+    private static void assertEnded(Writer frozen, int counter, long token, Callable<String> successor)
+            throws Exception {
+        FutureTask<String> takeOver = new FutureTask<>(successor);
+        Exception outcome = catchException(() -> {
+            String result = frozen.once(term(counter, token), "frozen " + token, connection -> {
+                Writer.appendTo(connection, "frozen");
+                takeOver.run();
+                return "frozen";
+            });
+            assertThat(result).isEqualTo(REFUSED);
+        });
+
+        assertThat(takeOver)
+                .as("the successor of the writer that ended with %s", outcome)
+                .isDone();
+        assertThat(takeOver.get()).isEqualTo("successor");
     }
 }

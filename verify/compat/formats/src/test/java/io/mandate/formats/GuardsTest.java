@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.WrongElectionException;
+import io.mandate.election.spi.TermText;
 import io.mandate.formats.library.GuardedLedger;
 import io.mandate.formats.library.Terms;
 import java.nio.file.Path;
@@ -43,8 +44,7 @@ class GuardsTest {
     @Tag("servers")
     @ParameterizedTest
     @MethodSource("onServers")
-    void theSameHoldsOnMongoDbAndKafka(Release release, GuardedLedger.Kind kind, @TempDir Path scratch)
-            throws Exception {
+    void theSameHoldsOnOtherServers(Release release, GuardedLedger.Kind kind, @TempDir Path scratch) throws Exception {
         theContentTheFenceAndTheOperationsAreKept(release, kind, scratch);
     }
 
@@ -56,6 +56,10 @@ class GuardsTest {
                 Terms terms = new Terms()) {
             assertThat(ledger.text()).isEqualTo(WRITTEN);
             assertRefused(ledger, terms.of(ELECTION, TOKEN - 1), TOKEN);
+
+            if (release.isAtLeast(Release.FOURTH)) {
+                assertKnowsItsWriter(ledger, GuardedLedger.writerOf(kind, release.fixture("guards")), terms);
+            }
 
             Term next = terms.of(ELECTION, TOKEN + 1);
             // The objects of the first release have only a token.
@@ -70,6 +74,12 @@ class GuardsTest {
             assertRefused(ledger, terms.of(ELECTION, TOKEN), TOKEN + 1);
             assertThat(ledger.text()).isEqualTo(WRITTEN + "invoice 3\n");
         }
+    }
+
+    /** Of two terms with the fence's token, only the one that has written passes. */
+    private static void assertKnowsItsWriter(GuardedLedger<?> ledger, String writer, Terms terms) {
+        assertRefused(ledger, terms.of(ELECTION, TOKEN), TOKEN);
+        assertThat(ledger.once(TermText.parse(writer), "invoice 2", "twice")).isEqualTo(RESULTS.get("invoice 2"));
     }
 
     private static void assertRefused(GuardedLedger<?> ledger, Term stale, long largest) {

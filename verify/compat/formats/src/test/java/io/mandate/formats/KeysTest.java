@@ -101,7 +101,9 @@ class KeysTest extends OnReleasedKeys {
         "SECOND, '', mandate/schedule/reports",
         "SECOND, weekly, mandate/schedules/weekly/reports",
         "THIRD, '', mandate/schedule/reports",
-        "THIRD, weekly, mandate/schedules/weekly/reports"
+        "THIRD, weekly, mandate/schedules/weekly/reports",
+        "FOURTH, '', mandate/schedule/reports",
+        "FOURTH, weekly, mandate/schedules/weekly/reports"
     })
     void aScheduleContinuesAfterTheRecordedSlot(Release release, String name, String record) throws IOException {
         load(release);

@@ -34,18 +34,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Releases share stores and resources with the present library, so they must read what is written today. The present
- * library writes the fixtures again, and their lines must have the same fields as those of 771cf597 and 1230f2af, apart
- * from the additions that a release skips. Each addition is named here.
+ * library writes the fixtures again, and their lines must have the same fields as those of 0.0.4. They must also have
+ * those of 0.0.3 and 0.0.2, apart from the additions that a release skips. Each addition is named here.
  */
 @Tag("integration")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WrittenTodayTest {
     private static final String MARK = "-x<mark>";
 
-    /** No release reads a key below {@code mandate/origin/}. */
+    /** No release before 0.0.4 reads a key below {@code mandate/origin/}. */
     private static final String[] COUNTER = {"mandate/origin/counter", "mandate-counter-1\t#\t#"};
 
-    /** The token and the writer of a {@code StoreGuard}, in a key that no release reads. */
+    /** The token and the writer of a {@code StoreGuard}, in a key that no release before 0.0.4 reads. */
     private static final String[] TERM_OF_STORE_GUARD = {"shop/mandate/term", "# #"};
 
     @TempDir
@@ -58,6 +58,8 @@ class WrittenTodayTest {
     void keysAndValuesHaveTheFieldsOfTheReleases() throws Exception {
         KeysFixture.write(today, scratch);
 
+        assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+                .isEqualTo(withoutMarks(shapesOfKeys(Release.FOURTH.fixture("keys"), key -> true)));
         Set<String> shapes = without(without(shapesOfKeys(today, key -> true), COUNTER), TERM_OF_STORE_GUARD);
         Set<String> released = shapesOfKeys(Release.THIRD.fixture("keys"), key -> true);
         // Only a process on Linux has a mark.
@@ -70,15 +72,17 @@ class WrittenTodayTest {
     }
 
     @Test
-    void jobsHaveTheFieldsOfTheLatestRelease() throws Exception {
+    void jobsHaveTheFieldsOfTheReleases() throws Exception {
         JobsFixture.write(today, scratch);
 
+        assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+                .isEqualTo(withoutMarks(shapesOfKeys(Release.FOURTH.fixture("jobs"), key -> true)));
         assertThat(withoutMarks(without(without(shapesOfKeys(today, key -> true), COUNTER), "pauses\t<time>\t-")))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.THIRD.fixture("jobs"), key -> true)));
     }
 
     @Test
-    void aMoveAddsAKeyForEachNameThatNoReleaseReads() throws Exception {
+    void aMoveAddsAKeyForEachNameWithTheFieldsOfTheLatestRelease() throws Exception {
         try (LeaseStore store = SimulatedStore.inMemory();
                 ElectionRuntime runtime = ElectionRuntime.create()) {
             ElectionBuilder renamed = Election.on(store).runtime(runtime).name("invoices/eu");
@@ -97,11 +101,12 @@ class WrittenTodayTest {
                             "move\tinvoices/eu\t#\trename",
                             "arrival\t#\t#\t#\ttogether",
                             "former\tbilling",
-                            "former\tinvoices/eu");
+                            "former\tinvoices/eu")
+                    .isSubsetOf(shapesOfKeys(Release.FOURTH.fixture("changes"), key -> true));
         }
     }
 
-    /** The lines that a guard adds to those of the releases. */
+    /** The lines that a guard adds to those of the releases before 0.0.4. */
     private static String[] additionsOf(GuardedLedger.Kind kind) {
         return switch (kind) {
             // The id and the result of one more operation.
@@ -119,7 +124,7 @@ class WrittenTodayTest {
                     "        \"headers\": \"mandate-writer=# mandate-epoch=#:#\"",
                     "        \"headers\": \"mandate-kept=#\""
                 };
-            case OBJECT, H2, POSTGRESQL -> new String[0];
+            case OBJECT, H2, POSTGRESQL, MARIADB, MYSQL, MONGODB_TWO_FENCES -> new String[0];
         };
     }
 
@@ -150,6 +155,7 @@ class WrittenTodayTest {
     void guardsWriteTheFieldsOfTheReleases(GuardedLedger.Kind kind, String file) throws Exception {
         GuardedLedger.write(kind, today, scratch);
 
+        assertThat(shapes(today.resolve(file))).isEqualTo(shapes(Release.FOURTH.fixture("guards/" + file)));
         for (Release release : List.of(Release.SECOND, Release.THIRD)) {
             assertThat(without(shapes(today.resolve(file)), additionsOf(kind)))
                     .as("%s", release)
@@ -160,11 +166,14 @@ class WrittenTodayTest {
     @Tag("servers")
     @ParameterizedTest
     @EnumSource(from = "MONGODB")
-    void guardsOnMongoDbAndKafkaWriteTheFieldsOfTheLatestRelease(GuardedLedger.Kind kind) throws Exception {
+    void guardsOnMongoDbAndKafkaWriteTheFieldsOfTheReleases(GuardedLedger.Kind kind) throws Exception {
         GuardedLedger.write(kind, today, scratch);
 
-        assertThat(without(withoutCommas(shapes(kind.in(today))), additionsOf(kind)))
-                .isEqualTo(withoutCommas(shapes(kind.in(Release.THIRD.fixture("guards")))));
+        assertThat(shapes(kind.in(today))).isEqualTo(shapes(kind.in(Release.FOURTH.fixture("guards"))));
+        if (Release.THIRD.isAtLeast(kind.since())) {
+            assertThat(without(withoutCommas(shapes(kind.in(today))), additionsOf(kind)))
+                    .isEqualTo(withoutCommas(shapes(kind.in(Release.THIRD.fixture("guards")))));
+        }
     }
 
     /** The reader of a record stops after the last field that it knows, so a field may be added at the end. */
@@ -172,6 +181,8 @@ class WrittenTodayTest {
     void recordsHaveTheFieldsOfTheReleasesAndALeaseAlsoHasTheTimeOfItsWrite() throws Exception {
         RecordsFixture.write(RecordServer.Kind.H2, today, scratch, RecordsFixture.LONG_TTL);
 
+        assertThat(withoutMarks(shapes(today.resolve("h2.sql"))))
+                .isEqualTo(withoutMarks(shapes(Release.FOURTH.fixture("records/h2.sql"))));
         String counter = "INSERT INTO MANDATE VALUES ('keys/#', '#::#-#-#-#-#', STRINGTOUTF8('# mandate-keys-2 # # # "
                 + COUNTER[0] + " # " + COUNTER[1] + " # # # '), '');";
         assertThat(withoutMarks(without(shapes(today.resolve("h2.sql")), counter)))

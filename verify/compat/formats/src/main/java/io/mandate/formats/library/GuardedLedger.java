@@ -11,6 +11,7 @@ import io.mandate.election.guard.http.Content;
 import io.mandate.election.guard.http.ObjectDraft;
 import io.mandate.election.guard.http.ObjectGuard;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.spi.TermText;
 import io.mandate.formats.Release;
 import io.mandate.formats.files.FileTrees;
 import io.mandate.formats.stores.Database;
@@ -54,14 +55,20 @@ public final class GuardedLedger<R> implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    private static final String WRITERS = "writers.txt";
+
     /** The guards, and the names of their fixtures. */
     public enum Kind {
         FILE("file", Release.FIRST),
         OBJECT("object.json", Release.FIRST),
         H2("h2.sql", Release.FIRST),
         POSTGRESQL("postgresql.sql", Release.FIRST),
+        MARIADB("mariadb.sql", Release.FOURTH),
+        MYSQL("mysql.sql", Release.FOURTH),
         MONGODB("mongodb.json", Release.THIRD),
         MONGODB_DOCUMENT("mongodb-document.json", Release.THIRD),
+        /** A document whose guard has a client, and so keeps a second fence. */
+        MONGODB_TWO_FENCES("mongodb-two-fences.json", Release.FOURTH),
         KAFKA("kafka.json", Release.THIRD);
 
         private final String file;
@@ -79,7 +86,7 @@ public final class GuardedLedger<R> implements AutoCloseable {
 
         /** Whether it needs a server that the build does not ship. */
         public boolean needsServer() {
-            return this == MONGODB || this == MONGODB_DOCUMENT || this == KAFKA;
+            return compareTo(MARIADB) >= 0;
         }
 
         public Path in(Path fixtures) {
@@ -104,12 +111,13 @@ public final class GuardedLedger<R> implements AutoCloseable {
         this.text = text;
     }
 
-    public static void write(Kind kind, Path fixtures, Path scratch) throws Exception {
+    /** Writes a fixture, and returns the term of its last write. */
+    public static Term write(Kind kind, Path fixtures, Path scratch) throws Exception {
         try (GuardedLedger<?> ledger = empty(kind, scratch);
                 Terms terms = new Terms()) {
             if (ledger.guard instanceof JdbcGuard tables && ledger.place instanceof Database database) {
                 tables.createTables();
-                database.execute(Database.LEDGER);
+                database.createLedger();
             } else if (ledger.guard instanceof KafkaGuard<?, ?> topics) {
                 topics.createTopic();
             }
@@ -125,7 +133,26 @@ public final class GuardedLedger<R> implements AutoCloseable {
             } else {
                 ledger.place.save(kind.in(fixtures));
             }
+            return term;
         }
+    }
+
+    /** Saves the terms of the last writes, each as a value of {@code MANDATE_TERM}. */
+    public static void saveWriters(Map<Kind, Term> writers, Path fixtures) throws IOException {
+        Files.write(
+                fixtures.resolve(WRITERS),
+                writers.entrySet().stream()
+                        .map(writer -> writer.getKey().file + " " + TermText.of(writer.getValue()))
+                        .toList());
+    }
+
+    /** The term of a fixture's last write, as a value of {@code MANDATE_TERM}. */
+    public static String writerOf(Kind kind, Path fixtures) throws IOException {
+        return Files.readAllLines(fixtures.resolve(WRITERS)).stream()
+                .filter(line -> line.startsWith(kind.file + " "))
+                .map(line -> line.substring(kind.file.length() + 1))
+                .findAny()
+                .orElseThrow();
     }
 
     /** A copy of a fixture. */
@@ -141,8 +168,11 @@ public final class GuardedLedger<R> implements AutoCloseable {
             case OBJECT -> inObject(new HttpStore(new ObjectProtocol()));
             case H2 -> inTable(Database.h2());
             case POSTGRESQL -> inTable(Database.postgresql());
+            case MARIADB -> inTable(Database.mariaDb());
+            case MYSQL -> inTable(Database.mySql());
             case MONGODB -> inCollection(new Documents());
-            case MONGODB_DOCUMENT -> inDocument(new Documents());
+            case MONGODB_DOCUMENT -> inDocument(new Documents(), false);
+            case MONGODB_TWO_FENCES -> inDocument(new Documents(), true);
             case KAFKA -> inTopic(new Topics());
         };
     }
@@ -186,8 +216,7 @@ public final class GuardedLedger<R> implements AutoCloseable {
                 .resource("ledger")
                 .retention(RETENTION, 100)
                 .build();
-        return new GuardedLedger<>(
-                database, guard, Database::appendToLedger, () -> database.query("SELECT content FROM ledger"));
+        return new GuardedLedger<>(database, guard, Database::appendToLedger, database::ledger);
     }
 
     private static GuardedLedger<ClientSession> inCollection(Documents server) {
@@ -210,9 +239,12 @@ public final class GuardedLedger<R> implements AutoCloseable {
                                 .into(new ArrayList<>())));
     }
 
-    private static GuardedLedger<Document> inDocument(Documents server) {
-        MongoDocumentGuard guard =
-                MongoDocumentGuard.on(server.collection("ledgers"), "ledger").withTimeout(TIMEOUT);
+    private static GuardedLedger<Document> inDocument(Documents server, boolean hasClient) {
+        MongoCollection<Document> ledgers = server.collection("ledgers");
+        MongoDocumentGuard guard = (hasClient
+                        ? MongoDocumentGuard.on(server.client(), ledgers, "ledger")
+                        : MongoDocumentGuard.on(ledgers, "ledger"))
+                .withTimeout(TIMEOUT);
         return new GuardedLedger<>(
                 server,
                 guard,

@@ -33,6 +33,7 @@ import io.mandate.etcdapi.SnapshotResponse;
 import io.mandate.etcdapi.TxnRequest;
 import io.mandate.etcdapi.UserAddOptions;
 import io.mandate.formats.files.FileTrees;
+import io.mandate.server.raft.identity.NewerDisk;
 import io.mandate.server.raft.identity.RefusedDisk;
 import io.mandate.server.raft.identity.UntrustedDisk;
 import java.io.IOException;
@@ -107,6 +108,11 @@ public final class ClusterFixture {
         UntrustedDisk.mark(target, "its data differ from those of the majority");
         // The result is the exception that would end the node.
         var unused = RefusedDisk.mark(FixtureNodes.alone(target), 0);
+    }
+
+    /** Writes the mark of a directory that has writes which the leader lacks. Releases before 0.0.4 have none. */
+    public static void writeMarkOfNewerDisk(Path target) {
+        var unused = NewerDisk.mark(target, "the leader lacks its entry 7");
     }
 
     private static void firstRound(FixtureNodes cluster, Path directories) throws IOException {

@@ -1,5 +1,7 @@
 package io.mandate.formats.stores;
 
+import com.mysql.cj.jdbc.MysqlDataSource;
+import io.mandate.fixtures.MySqlProcess;
 import io.mandate.postgres.Postgres;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.Closeable;
@@ -9,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,17 +22,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
+import org.mariadb.jdbc.MariaDbDataSource;
 
 /** A database whose tables are saved as SQL: their definitions, as the database reports them, and their rows. */
 public final class Database implements Saved {
-    /** An application's own table, which a guard protects. */
-    public static final String LEDGER =
-            "CREATE TABLE ledger (content VARCHAR(1000) NOT NULL); INSERT INTO ledger VALUES ('')";
-
     private static final String END = ";\n";
+
+    private static final MySqlServer MARIADB = new MySqlServer(MySqlProcess::startMariaDb);
+    private static final MySqlServer MYSQL = new MySqlServer(MySqlProcess::startMySql);
 
     private static @Nullable EmbeddedPostgres postgres;
     private static int postgresDatabases;
@@ -69,6 +73,47 @@ public final class Database implements Saved {
         return new Database(postgres.getDatabase("postgres", name), "convert_to(%s, 'UTF8')", () -> {});
     }
 
+    /** As {@link #postgresql}, on MariaDB. */
+    public static Database mariaDb() throws Exception {
+        return new Database(new MariaDbDataSource(MARIADB.newDatabase()), "%s", () -> {});
+    }
+
+    /** As {@link #postgresql}, on MySQL. */
+    public static Database mySql() throws Exception {
+        MysqlDataSource source = new MysqlDataSource();
+        source.setUrl(MYSQL.newDatabase());
+        return new Database(source, "%s", () -> {});
+    }
+
+    /** A server of MySQL or MariaDB, which starts when it is first needed. */
+    private static final class MySqlServer {
+        private final Callable<String> start;
+        private @Nullable String url;
+        private int databases;
+
+        MySqlServer(Callable<String> start) {
+            this.start = start;
+        }
+
+        /** Returns a URL whose statements may come several at a time, as in a fixture. */
+        synchronized String newDatabase() throws Exception {
+            if (url == null) {
+                url = start.call();
+            }
+            String name = "fixture" + ++databases;
+            try (Connection connection = DriverManager.getConnection(url);
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE DATABASE " + name + " CHARACTER SET utf8mb4");
+            }
+            return url.replaceFirst("/\\w+\\?", "/" + name + "?") + "&allowMultiQueries=true";
+        }
+    }
+
+    /** Whether the database is MySQL or MariaDB. */
+    public static boolean isMySql(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseProductName().matches("MySQL|MariaDB");
+    }
+
     public DataSource source() {
         return source;
     }
@@ -84,8 +129,30 @@ public final class Database implements Saved {
         }
     }
 
+    /** Runs a script as {@code psql} or {@code mysql} does. The latter splits it at the delimiter that it declares. */
+    public void run(String script) throws SQLException {
+        try (Connection connection = source.getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            for (String sql : script.replaceAll("(?m)^DELIMITER .*\n", "").split("\n//\n", -1)) {
+                if (!sql.isBlank()) {
+                    statement.execute(sql);
+                }
+            }
+        }
+    }
+
+    /** Creates an application's own table, which a guard protects. */
+    public void createLedger() throws SQLException {
+        execute("CREATE TABLE ledger (content VARCHAR(1000) NOT NULL); INSERT INTO ledger VALUES ('')");
+    }
+
+    public String ledger() throws SQLException {
+        return query("SELECT content FROM ledger");
+    }
+
     public static void appendToLedger(Connection connection, String line) throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement("UPDATE ledger SET content = content || ?")) {
+        try (PreparedStatement update = connection.prepareStatement("UPDATE ledger SET content = CONCAT(content, ?)")) {
             update.setString(1, line);
             update.executeUpdate();
         }
@@ -110,8 +177,9 @@ public final class Database implements Saved {
     public void save(Path fixture) throws IOException, SQLException {
         StringBuilder sql = new StringBuilder();
         try (Connection connection = source.getConnection();
-                ResultSet tables =
-                        connection.getMetaData().getTables(null, connection.getSchema(), "%", new String[] {"TABLE"})) {
+                ResultSet tables = connection
+                        .getMetaData()
+                        .getTables(connection.getCatalog(), connection.getSchema(), "%", new String[] {"TABLE"})) {
             while (tables.next()) {
                 String table = tables.getString("TABLE_NAME");
                 sql.append(definition(connection, table)).append(END);
@@ -122,6 +190,13 @@ public final class Database implements Saved {
     }
 
     private static String definition(Connection connection, String table) throws SQLException {
+        if (isMySql(connection)) {
+            try (Statement statement = connection.createStatement();
+                    ResultSet shown = statement.executeQuery("SHOW CREATE TABLE " + table)) {
+                shown.next();
+                return shown.getString(2);
+            }
+        }
         StringJoiner parts = new StringJoiner(", ", "CREATE TABLE " + table + " (", ")");
         DatabaseMetaData catalog = connection.getMetaData();
         try (ResultSet column = catalog.getColumns(null, connection.getSchema(), table, "%")) {

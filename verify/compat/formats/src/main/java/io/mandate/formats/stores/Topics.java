@@ -38,7 +38,7 @@ public final class Topics implements Saved {
     /**
      * A record.
      *
-     * @param headers as {@code name=value}; null if it has none. They are saved, but not loaded: no fixture has any
+     * @param headers as {@code name=value}; null if it has none
      */
     public record Message(
             String key, String value, @Nullable String headers) {
@@ -47,6 +47,17 @@ public final class Topics implements Saved {
                     .map(header -> header.key() + "=" + new String(header.value(), StandardCharsets.UTF_8))
                     .collect(Collectors.joining(" "));
             return new Message(read.key(), read.value(), headers.isEmpty() ? null : headers);
+        }
+
+        ProducerRecord<String, String> to(String topic) {
+            ProducerRecord<String, String> record = new ProducerRecord<>(topic, key, value);
+            if (headers != null) {
+                for (String header : headers.split(" ", -1)) {
+                    String[] nameAndValue = header.split("=", 2);
+                    record.headers().add(nameAndValue[0], nameAndValue[1].getBytes(StandardCharsets.UTF_8));
+                }
+            }
+            return record;
         }
     }
 
@@ -111,8 +122,7 @@ public final class Topics implements Saved {
                         .all()
                         .get();
                 for (Message message : topic.records()) {
-                    producer.send(new ProducerRecord<>(saved.getKey(), message.key(), message.value()))
-                            .get();
+                    producer.send(message.to(saved.getKey())).get();
                 }
             }
         }
