@@ -6,7 +6,10 @@ import java.util.List;
 
 /** The unpacked distribution of a release, which verify/servers/install builds from the git history. */
 public record ReleasedBuild(Path home) {
-    private static final List<String> COMMITS = List.of("1230f2af", "771cf597");
+    private static final List<String> COMMITS = List.of("1230f2af", "771cf597", "076d16a0");
+
+    /** So many of the latest releases are tested for every change, and the others every night. */
+    private static final int RECENT = 2;
 
     /** Returns the release in {@code RELEASED_MANDATE_HOME}, for runs that have time for only one. */
     public static ReleasedBuild find() {
@@ -16,6 +19,24 @@ public record ReleasedBuild(Path home) {
     /** Returns each release that must work beside the present build, the oldest first. */
     public static List<ReleasedBuild> all() {
         return COMMITS.stream().map(commit -> in("RELEASED_BUILDS", commit)).toList();
+    }
+
+    /** Returns the latest releases, which the tests tagged {@code servers} have time for. */
+    public static List<ReleasedBuild> recent() {
+        return all().subList(COMMITS.size() - RECENT, COMMITS.size());
+    }
+
+    /** Returns the releases before the {@link #recent} ones. */
+    public static List<ReleasedBuild> older() {
+        return all().subList(0, COMMITS.size() - RECENT);
+    }
+
+    /** Returns the release with this {@link #name}. */
+    public static ReleasedBuild named(String name) {
+        return all().stream()
+                .filter(release -> release.name().equals(name))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException(name + " is no release that is built"));
     }
 
     private static ReleasedBuild in(String variable, String subdirectory) {

@@ -50,12 +50,16 @@ class RollingUpgradeTest {
 
     private volatile boolean upgraded;
 
-    static List<ReleasedBuild> releases() {
-        return ReleasedBuild.all();
+    @Tag("long")
+    @ParameterizedTest(name = "from {0}")
+    @MethodSource("io.mandate.verify.process.ReleasedBuild#older")
+    @Timeout(600)
+    void theSameHoldsFromOlderReleases(ReleasedBuild released, @TempDir Path directory) throws Exception {
+        noAcknowledgedWriteIsLostAndTokensKeepGrowing(released, directory);
     }
 
     @ParameterizedTest(name = "from {0}")
-    @MethodSource("releases")
+    @MethodSource("io.mandate.verify.process.ReleasedBuild#recent")
     @Timeout(600)
     void noAcknowledgedWriteIsLostAndTokensKeepGrowing(ReleasedBuild released, @TempDir Path directory)
             throws Exception {

@@ -43,10 +43,6 @@ class SharedElectionTest {
     @TempDir
     Path directory;
 
-    static List<ReleasedBuild> releases() {
-        return ReleasedBuild.all();
-    }
-
     @AfterEach
     void killCandidates() {
         started.forEach(Candidate::kill);
@@ -54,36 +50,63 @@ class SharedElectionTest {
 
     @Test
     void onANode() throws Exception {
+        shareOnANode(ReleasedBuild.recent());
+    }
+
+    @Test
+    void onAStoreWithoutLeases() throws Exception {
+        shareOnAStoreWithoutLeases(ReleasedBuild.recent());
+    }
+
+    @Tag("long")
+    @Test
+    void olderReleasesOnANode() throws Exception {
+        shareOnANode(ReleasedBuild.older());
+    }
+
+    @Tag("long")
+    @Test
+    void olderReleasesOnAStoreWithoutLeases() throws Exception {
+        shareOnAStoreWithoutLeases(ReleasedBuild.older());
+    }
+
+    private void shareOnANode(List<ReleasedBuild> releases) throws Exception {
         try (ProcessCluster cluster =
                 ProcessCluster.of(TestedServer.mandate(), 1, directory).start()) {
-            shareBothWays("etcd://" + cluster.endpoints().get(0));
+            shareBothWays(releases, "etcd://" + cluster.endpoints().get(0));
         }
     }
 
-    /** The operations write to an enforced table, of which the releases know nothing. */
-    @Test
-    void onAStoreWithoutLeases() throws Exception {
+    /** The operations write to an enforced table, of which the releases before 0.0.4 know nothing. */
+    private void shareOnAStoreWithoutLeases(List<ReleasedBuild> releases) throws Exception {
         try (EmbeddedPostgres postgres = Postgres.start(
                         builder -> builder.setServerConfig("fsync", "on").setServerConfig("synchronous_commit", "on"));
                 Connection connection = postgres.getPostgresDatabase().getConnection();
                 Statement sql = connection.createStatement()) {
             sql.execute("CREATE TABLE entry (id INT)");
             Enforcement enforcement = Enforcement.on("entry");
-            releases().forEach(released -> enforcement.resourcePrefix(released + "-"));
+            releases.forEach(released -> enforcement.resourcePrefix(released + "-"));
             enforcement.apply(postgres.getPostgresDatabase());
 
-            shareBothWays(postgres.getJdbcUrl("postgres", "postgres"));
+            shareBothWays(releases, postgres.getJdbcUrl("postgres", "postgres"));
 
             enforcement.remove(postgres.getPostgresDatabase());
             assertThat(sql.executeUpdate("DELETE FROM entry"))
                     .as("two operations in each of two elections for each release")
-                    .isEqualTo(4 * releases().size());
+                    .isEqualTo(4 * releases.size());
         }
     }
 
     /** 0.0.2 hands over at its next poll, which can take five TTLs. */
+    @Tag("long")
     @ParameterizedTest(name = "{0}")
-    @MethodSource("releases")
+    @MethodSource("io.mandate.verify.process.ReleasedBuild#older")
+    void aJobRunsBesideOlderReleasesToo(ReleasedBuild released) throws Exception {
+        aJobRunsBesideALeaderOfTheReleaseThatLacksItAndThenOnceForEachSlotInBothBuilds(released);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.mandate.verify.process.ReleasedBuild#recent")
     void aJobRunsBesideALeaderOfTheReleaseThatLacksItAndThenOnceForEachSlotInBothBuilds(ReleasedBuild released)
             throws Exception {
         try (ProcessCluster cluster =
@@ -125,9 +148,9 @@ class SharedElectionTest {
      * Each release shares two elections with the present build, and leads first in one of them. The pairs take each
      * step in turn, so that they wait for their TTLs together, and only one of them computes at a time.
      */
-    private void shareBothWays(String store) throws Exception {
+    private void shareBothWays(List<ReleasedBuild> releases, String store) throws Exception {
         List<Pair> pairs = new ArrayList<>();
-        for (ReleasedBuild released : releases()) {
+        for (ReleasedBuild released : releases) {
             pairs.add(new Pair(store, released + "-begins", released, null));
             pairs.add(new Pair(store, released + "-follows", null, released));
         }
@@ -236,7 +259,7 @@ class SharedElectionTest {
             commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
             answers = process.inputReader(StandardCharsets.UTF_8);
             Path library = Path.of(ask("library"));
-            for (ReleasedBuild release : releases()) {
+            for (ReleasedBuild release : ReleasedBuild.all()) {
                 assertThat(library.startsWith(release.jars().toRealPath()))
                         .as("whether %s runs %s", description, release)
                         .isEqualTo(release.equals(released));

@@ -3,14 +3,13 @@ package io.mandate.verify.nemesis.application;
 import io.mandate.verify.process.ReleasedBuild;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The jars of the library that an instance runs on. The instance's own code is always that of the present build. */
 enum Build {
     PRESENT,
-    /** The latest release. It has no step that moves an election. */
+    /** Release 0.0.3, whose faults the scenarios must find. It has no step that moves an election. */
     RELEASED;
 
     /** Ends the name of a run in which all instances have the release. */
@@ -25,8 +24,7 @@ enum Build {
         if (this == PRESENT) {
             return own;
         }
-        List<ReleasedBuild> releases = ReleasedBuild.all();
-        Path jars = releases.get(releases.size() - 1).jars();
+        Path jars = ReleasedBuild.named("0.0.3").jars();
         Stream<String> rest = Stream.of(own.split(File.pathSeparator, -1))
                 .filter(entry -> !entry.matches(".*/mandate-(election|store)-[^/]*"));
         return Stream.concat(Stream.of(jars + "/*"), rest).collect(Collectors.joining(File.pathSeparator));
