@@ -31,13 +31,13 @@ final class Bank {
         String name = "round_" + ++rounds;
         List<Event> events = new ArrayList<>();
         try (Database database = new Database(servers, plan.setup(), name)) {
-            String direct = database.directUrl();
-            boolean finished = branches.obey(1, "install " + seed + " " + direct, database, events)
-                    && branches.obey(
-                            Plan.BRANCHES,
-                            "work " + seed + " " + database.open() + " " + direct + " " + name,
-                            database,
-                            events);
+            String url = database.open();
+            boolean finished = branches.obey(1, "install " + seed + " " + url, database, events);
+            if (finished) {
+                database.awaitStandby();
+                String work = "work " + seed + " " + url + " " + database.directUrl() + " " + name;
+                finished = branches.obey(Plan.BRANCHES, work, database, events);
+            }
             if (!finished) {
                 branches.close();
                 branches = new Branches(build, servers.postgresUrl(), log);

@@ -15,7 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The processes of the bank. They end with their standard input, and so with this JVM at the latest. */
+/** The processes of the bank. They end with this JVM at the latest. */
 final class Branches implements AutoCloseable {
     /** A round takes a few seconds. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);

@@ -64,11 +64,18 @@ final class Database implements AutoCloseable {
             return pgBouncer.url(name);
         }
         if (server == Server.PGPOOL) {
-            servers.awaitStandby();
+            awaitStandby();
             pgpool = new Pgpool(servers.postgres());
             return pgpool.url(name);
         }
         return directUrl();
+    }
+
+    /** Pgpool-II sends reads to the standby, which must have their tables. */
+    void awaitStandby() throws SQLException {
+        if (server == Server.PGPOOL) {
+            servers.awaitStandby();
+        }
     }
 
     boolean hasDetachedServer() throws IOException {

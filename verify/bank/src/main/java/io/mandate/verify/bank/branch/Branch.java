@@ -38,7 +38,7 @@ public final class Branch {
 
     /** The arguments are the branch's number, and the address of the store that has the locks. */
     public static void main(String[] arguments) {
-        // Halts, because threads of a round that has failed may never end.
+        var unused = ProcessHandle.current().parent().orElseThrow().onExit().thenRun(Branch::halt);
         try {
             Branch branch = new Branch(Integer.parseInt(arguments[0]), Stores.open(arguments[1]));
             BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -49,6 +49,11 @@ public final class Branch {
         } catch (Throwable failed) {
             LoggerFactory.getLogger(Branch.class).error("branch-failed", failed);
         }
+        halt();
+    }
+
+    /** Does not wait for the threads of a round, which may never end once the servers are gone. */
+    private static void halt() {
         Runtime.getRuntime().halt(1);
     }
 
