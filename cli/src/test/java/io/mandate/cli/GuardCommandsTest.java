@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.election.guard.file.FileGuard;
+import io.mandate.election.guard.jdbc.GuardFunctions;
 import io.mandate.election.spi.TermText;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.io.ByteArrayInputStream;
@@ -89,6 +90,14 @@ class GuardCommandsTest {
     }
 
     @Test
+    void theFunctionsArePrintedForANamedSchema() {
+        assertThat(Outcome.of("guard", "functions", "--print", "mysql", "--schema", "ops")
+                        .out())
+                .containsExactlyElementsOf(
+                        GuardFunctions.MYSQL.script("ops").lines().toList());
+    }
+
+    @Test
     void wrongInputIsWrongUsage() {
         assertThat(List.of(
                         Outcome.of("guard", "write", file.toString(), "--term", "7"),
@@ -98,6 +107,8 @@ class GuardCommandsTest {
                         guard("update", 1, "--", "no-such-program"),
                         Outcome.of("guard", "read", file + "-mistyped/ledger"),
                         Outcome.of("guard", "functions"),
+                        Outcome.of("guard", "functions", "--print", "postgresql", "--schema", ""),
+                        Outcome.of("guard", "purge", "--database", "jdbc:postgresql:unused", "--schema", ""),
                         Outcome.of("guard", "functions", "--database", "postgres://user:secret@localhost/db")))
                 .allSatisfy(wrong -> {
                     assertThat(wrong.exitCode()).as(wrong.err()).isEqualTo(ExitCode.USAGE);

@@ -54,7 +54,7 @@ final class EnforceCommand implements Callable<Integer> {
     @Option(
             names = "--schema",
             paramLabel = "NAME",
-            description = "The schema of the guard's tables (default: the connection's own).")
+            description = "The schema of the guard's tables (default: where the connection finds them).")
     private @Nullable String schema;
 
     @Option(

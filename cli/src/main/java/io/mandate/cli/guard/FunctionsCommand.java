@@ -21,6 +21,9 @@ final class FunctionsCommand implements Runnable {
     static final String DATABASE = "The database, as a JDBC URL. MANDATE_JDBC_USER, and MANDATE_JDBC_PASSWORD or"
             + " MANDATE_JDBC_PASSWORD_FILE, give the login.";
 
+    static final String SCHEMA = "The schema of the guard's tables, or their database on MySQL (default: where the"
+            + " connection finds them).";
+
     enum Product {
         POSTGRESQL,
         MYSQL,
@@ -42,19 +45,43 @@ final class FunctionsCommand implements Runnable {
     @Option(names = "--liquibase", description = "With --print: a changelog for Liquibase.")
     private boolean liquibase;
 
+    @Option(
+            names = "--schema",
+            paramLabel = "NAME",
+            description = {SCHEMA, "The functions are installed there too."})
+    private @Nullable String schema;
+
     @Override
     public void run() {
+        try {
+            installOrPrint();
+        } catch (IllegalArgumentException refused) {
+            throw new SettingException(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private void installOrPrint() {
         PrintWriter out = spec.commandLine().getOut();
         if (product != null && database == null) {
-            GuardFunctions functions = product == Product.POSTGRESQL ? GuardFunctions.POSTGRESQL : GuardFunctions.MYSQL;
-            out.print(liquibase ? functions.liquibaseChangelog() : functions.script());
+            out.print(text(product == Product.POSTGRESQL ? GuardFunctions.POSTGRESQL : GuardFunctions.MYSQL));
         } else if (product == null && database != null && !liquibase) {
-            GuardFunctions.install(open(database));
+            if (schema == null) {
+                GuardFunctions.install(open(database));
+            } else {
+                GuardFunctions.install(open(database), schema);
+            }
             out.println("the guard's tables and functions are installed");
         } else {
             throw new SettingException("give either --database URL, or --print and perhaps --liquibase");
         }
         out.flush();
+    }
+
+    private String text(GuardFunctions functions) {
+        if (schema == null) {
+            return liquibase ? functions.liquibaseChangelog() : functions.script();
+        }
+        return liquibase ? functions.liquibaseChangelog(schema) : functions.script(schema);
     }
 
     static DataSource open(String url) {

@@ -1,6 +1,8 @@
 package io.mandate.cli.guard;
 
+import io.mandate.cli.exit.SettingException;
 import io.mandate.election.guard.jdbc.GuardFunctions;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -13,8 +15,19 @@ final class PurgeCommand implements Runnable {
     @Option(names = "--database", paramLabel = "URL", required = true, description = FunctionsCommand.DATABASE)
     private String database;
 
+    @Option(names = "--schema", paramLabel = "NAME", description = FunctionsCommand.SCHEMA)
+    private @Nullable String schema;
+
     @Override
     public void run() {
-        GuardFunctions.purge(FunctionsCommand.open(database));
+        try {
+            if (schema == null) {
+                GuardFunctions.purge(FunctionsCommand.open(database));
+            } else {
+                GuardFunctions.purge(FunctionsCommand.open(database), schema);
+            }
+        } catch (IllegalArgumentException refused) {
+            throw new SettingException(String.valueOf(refused.getMessage()));
+        }
     }
 }

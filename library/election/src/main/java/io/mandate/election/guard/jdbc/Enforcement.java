@@ -3,16 +3,17 @@ package io.mandate.election.guard.jdbc;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.fence.JdbcGuardOptions;
+import io.mandate.election.internal.fence.SecondFence;
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.PlPgSql;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.SqlName;
 import io.mandate.election.internal.sql.TableNames;
 import io.mandate.election.internal.sql.Transaction;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.sql.Statement;
+import java.sql.SQLWarning;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
@@ -42,9 +43,6 @@ public final class Enforcement {
     /** Each is tried for every statement; a prefix stands for any number. */
     private static final int RESOURCES_MAX = 100;
 
-    /** PostgreSQL cuts longer names short, which could name another table. */
-    private static final int NAME_BYTES_MAX = 63;
-
     /** Writers queue behind a waiting change, so it gives up well before their own lock timeout. */
     private static final Duration LOCK_TIMEOUT_DEFAULT = Duration.ofSeconds(3);
 
@@ -59,7 +57,7 @@ public final class Enforcement {
     private Enforcement(String table) {
         this.written = table;
         this.table = TableNames.path(table);
-        this.table.forEach(Enforcement::requireShort);
+        this.table.forEach(PlPgSql::requireShort);
     }
 
     /**
@@ -89,11 +87,12 @@ public final class Enforcement {
     }
 
     /**
-     * Sets the schema of the guard's tables, as in {@link JdbcGuardBuilder#schema}. The default is the schema of the
-     * connection.
+     * Sets the schema of the guard's tables, as in {@link JdbcGuardBuilder#schema}. By default, they are those that the
+     * connection's search path finds, and missing ones are not created if the database has others that are probably
+     * meant; see {@link GuardFunctions#install(DataSource)}.
      */
     public Enforcement schema(String name) {
-        this.schema = requireShort(SqlName.parse("schema", name));
+        this.schema = PlPgSql.requireShort(SqlName.parse("schema", name));
         return this;
     }
 
@@ -164,15 +163,6 @@ public final class Enforcement {
         return this;
     }
 
-    private static SqlName requireShort(SqlName name) {
-        int bytes = name.text().getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > NAME_BYTES_MAX) {
-            throw new IllegalArgumentException("the name " + name + " has " + bytes + " bytes, and PostgreSQL keeps "
-                    + NAME_BYTES_MAX + ": take the name from the database's catalogue");
-        }
-        return name;
-    }
-
     private String applyingBlock() {
         if (resources.isEmpty() && prefixes.isEmpty()) {
             throw new IllegalStateException(
@@ -194,9 +184,9 @@ public final class Enforcement {
                 requirePostgres(connection);
             }
             // An older snapshot would hide the triggers of the call that this one has waited for.
-            try (Transaction transaction = Transaction.begin(dataSource, Connection.TRANSACTION_READ_COMMITTED);
-                    Statement statement = transaction.connection().createStatement()) {
-                statement.execute(block);
+            try (Transaction transaction = Transaction.begin(dataSource, Connection.TRANSACTION_READ_COMMITTED)) {
+                List<SQLWarning> warnings = PlPgSql.run(transaction.connection(), block);
+                SecondFence.report(transaction.connection(), warnings);
                 transaction.commit();
             }
         } catch (SQLException failure) {

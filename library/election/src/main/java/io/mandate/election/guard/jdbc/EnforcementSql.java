@@ -1,12 +1,12 @@
 package io.mandate.election.guard.jdbc;
 
-import io.mandate.election.internal.fence.TableDefinitions;
-import io.mandate.election.internal.sql.Dialect;
+import static io.mandate.election.internal.sql.PlPgSql.array;
+import static io.mandate.election.internal.sql.PlPgSql.spellings;
+
+import io.mandate.election.internal.fence.PostgresHome;
 import io.mandate.election.internal.sql.SqlName;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,34 +113,17 @@ final class EnforcementSql {
                 WHERE inhrelid = target);
             """;
 
-    private static final String PREPARE_FENCE = """
+    private static final String REQUIRE_TABLE = """
               IF NOT EXISTS (SELECT FROM pg_class WHERE oid = target AND relkind IN ('r', 'p')) THEN
                 RAISE '% is no ordinary or partitioned table: for a view, name the tables behind it', target;
               END IF;
               IF (SELECT relname FROM pg_class WHERE oid = target) IN ('mandate_fence', 'mandate_operation') THEN
                 RAISE 'table % belongs to the guard itself: name a table of the application', target;
               END IF;
-              FOREACH candidate IN ARRAY schema_names LOOP
-                home := coalesce(home, to_regnamespace(candidate));
-              END LOOP;
-              IF schema_names = '{}' THEN
-                home := coalesce((SELECT relnamespace FROM pg_class WHERE oid = to_regclass('mandate_fence')),
-                  to_regnamespace(quote_ident(current_schema())));
-              END IF;
-              IF home IS NULL THEN
-                RAISE 'there is no schema % for the guard''s tables: create it first, or name another one',
-                  coalesce(nullif(array_to_string(schema_names, ' or '), ''), 'on the search_path');
-              END IF;
+            """;
+
+    private static final String PREPARE_FENCE = """
               fence := home::text || '.mandate_fence';
-              IF to_regclass(fence) IS NULL THEN
-                FOREACH candidate IN ARRAY guard_tables LOOP
-                  BEGIN
-                    EXECUTE format(candidate, home);
-                  EXCEPTION WHEN unique_violation OR duplicate_table OR duplicate_object THEN
-                    NULL; -- A guard has created it at the same time.
-                  END;
-                END LOOP;
-              END IF;
               FOR item IN VALUES ('mandate_note_fence', note_body), ('mandate_check_fence', check_body) LOOP
                 IF to_regprocedure(format('%s.%s()', home, item.column1)) IS NULL THEN
                   EXECUTE format('CREATE FUNCTION %s.%s() RETURNS trigger LANGUAGE plpgsql AS %L',
@@ -256,19 +239,16 @@ final class EnforcementSql {
             List<String> prefixes,
             boolean warnsOnly,
             Duration lockTimeout) {
-        TableDefinitions tables = new TableDefinitions(Dialect.POSTGRESQL);
         return begin(table, lockTimeout)
                 + array("resources", resources)
                 + array("prefixes", prefixes)
                 + "  mode text := '" + (warnsOnly ? "warn" : "refuse") + "';\n"
-                + array("schema_names", schema == null ? List.of() : spellings(List.of(schema)))
-                + "  guard_tables text[] := ARRAY[\n    '" + tables.fence("%s." + TableDefinitions.FENCE) + "',\n    '"
-                + tables.operations("%s." + TableDefinitions.OPERATIONS) + "'];\n"
                 + "  note_body text := $body$\n" + NOTE + "$body$;\n"
                 + "  check_body text := $body$\n" + CHECK + "$body$;\n"
                 + "  home regnamespace;\n  accepted text[];\n"
                 + "  fence text;\n  setting text;\n  action text;\n  unguarded text;\n  family text;\n"
-                + FIND_TABLE + PREPARE_FENCE + DEFINE_FAMILY + DROP_OTHER_FAMILIES + CREATE_MISSING_TRIGGERS + END;
+                + FIND_TABLE + REQUIRE_TABLE + PostgresHome.creating(schema, false) + PREPARE_FENCE
+                + DEFINE_FAMILY + DROP_OTHER_FAMILIES + CREATE_MISSING_TRIGGERS + END;
     }
 
     static String remove(List<SqlName> table, Duration lockTimeout) {
@@ -279,46 +259,5 @@ final class EnforcementSql {
     private static String begin(List<SqlName> table, Duration lockTimeout) {
         return "DO $mandate$\nDECLARE\n" + array("table_names", spellings(table)) + "  lock_millis bigint := "
                 + lockTimeout.toMillis() + ";\n";
-    }
-
-    /** What a name may stand for, quoted: each part as it is written, then as PostgreSQL folds it. */
-    private static List<String> spellings(List<SqlName> path) {
-        SqlName first = path.get(0);
-        StringBuilder folded = new StringBuilder();
-        first.text().chars().forEach(c -> folded.append((char) (c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c)));
-        List<String> rests = path.size() == 1
-                ? List.of("")
-                : spellings(path.subList(1, path.size())).stream()
-                        .map(rest -> "." + rest)
-                        .toList();
-        return List.of(first.text(), first.quoted() ? first.text() : folded.toString()).stream()
-                .distinct()
-                .flatMap(text -> rests.stream().map(rest -> new SqlName(text, true) + rest))
-                .toList();
-    }
-
-    private static String array(String variable, List<String> texts) {
-        return texts.stream()
-                .map(EnforcementSql::literal)
-                .collect(Collectors.joining(", ", "  " + variable + " text[] := ARRAY[", "]::text[];\n"));
-    }
-
-    /**
-     * Escapes all that could mean something to the server, a driver, psql or a migration tool: quotes, dollar quotes,
-     * placeholders, comments, and what depends on a file's encoding.
-     */
-    private static String literal(String text) {
-        StringBuilder escaped = new StringBuilder("E'");
-        int before = 0;
-        for (int c : text.codePoints().toArray()) {
-            boolean plain = c < 128 && (Character.isLetterOrDigit(c) || " _.\"".indexOf(c) >= 0);
-            if (plain || ((c == '-' || c == '/') && c != before)) {
-                escaped.append((char) c);
-            } else {
-                escaped.append(String.format(Locale.ROOT, c > 0xFFFF ? "\\U%08X" : "\\u%04X", c));
-            }
-            before = c;
-        }
-        return escaped.append('\'').toString();
     }
 }

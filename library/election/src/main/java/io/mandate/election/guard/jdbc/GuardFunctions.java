@@ -3,10 +3,16 @@ package io.mandate.election.guard.jdbc;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.fence.Eviction;
 import io.mandate.election.internal.fence.GuardSchema;
+import io.mandate.election.internal.fence.MySqlHome;
+import io.mandate.election.internal.fence.PostgresHome;
+import io.mandate.election.internal.fence.SecondFence;
 import io.mandate.election.internal.fence.TableCreation;
 import io.mandate.election.internal.fence.TableDefinitions;
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.PlPgSql;
 import io.mandate.election.internal.sql.Sql;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.sql.SqlName;
 import io.mandate.election.internal.sql.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,12 +22,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Installs the database guard as stored routines, for programs in any language: functions for PostgreSQL, and
@@ -46,6 +55,20 @@ public enum GuardFunctions {
     /** The key of an advisory lock: "mandate" in ASCII. */
     private static final long INSTALLATION_LOCK = 0x6D_616E_6461_7465L;
 
+    private static final Pattern BEFORE_ROUTINE =
+            Pattern.compile("(?m)^(DROP|CREATE) (PROCEDURE|FUNCTION) (IF EXISTS )?");
+
+    /**
+     * The functions keep the search path of their creation. If its "$user" has led to the installer's schema, it would
+     * lead other roles elsewhere. Otherwise it stays, so that a role with its own tables finds them as its guards do.
+     */
+    private static final String KEEP_OWN_SCHEMA = """
+            IF current_user = ANY (current_schemas(false)) THEN
+              PERFORM set_config('search_path', (SELECT string_agg(quote_ident(name), ', ' ORDER BY place)
+                FROM unnest(current_schemas(false)) WITH ORDINALITY path(name, place)), true);
+            END IF;
+            """;
+
     private final Dialect dialect;
     private final String file;
 
@@ -55,27 +78,31 @@ public enum GuardFunctions {
     }
 
     /**
-     * Creates or updates the routines in the default schema of the connections, and creates the guard's tables if they
-     * are missing. Several processes may call this method at the same time.
+     * Creates or updates the routines in the default schema of the connections. They use the guard's tables that the
+     * connections find, as a {@link JdbcGuard} without a schema does, and missing tables are created. Several processes
+     * may call this method at the same time.
      *
-     * @throws GuardException if the database refuses, or is not PostgreSQL, MySQL or MariaDB
+     * <p>Routines with tables of their own would not fence a guard that names another schema. So this method refuses to
+     * create the tables if such a guard has {@linkplain JdbcGuard#createTables set itself up} from the same default
+     * schema, or if they would be in PostgreSQL's {@code public} while another schema has the tables but not the
+     * routines. Name the schema then. In other doubtful cases, it logs the warning {@code second-fence}.
+     *
+     * @throws GuardException if the database refuses, or is not PostgreSQL, MySQL or MariaDB, or in the cases above
      */
     public static void install(DataSource dataSource) {
-        try {
-            GuardFunctions functions;
-            try (Connection connection = dataSource.getConnection()) {
-                functions = of(connection);
-            }
-            new TableCreation(dataSource, new GuardSchema(null)).run();
-            try (Transaction transaction = Transaction.begin(dataSource, null)) {
-                functions.create(transaction.connection());
-                transaction.commit();
-            }
-            // A guard sees whether its connections come through Pgpool-II, and leaves a note for the functions.
-            JdbcGuard.on(dataSource).resource("any").build().createTables();
-        } catch (SQLException failure) {
-            throw new GuardException("the guard's functions were not installed: " + failure.getMessage(), failure);
-        }
+        installIn(dataSource, null);
+    }
+
+    /**
+     * Installs as {@link #install(DataSource)} does, but with the routines and the tables in the given schema. Programs
+     * call the routines by that schema, as in {@code ops.mandate_fence(…)}.
+     *
+     * @param schema an existing schema, or a database on MySQL, as in {@link JdbcGuardBuilder#schema}
+     * @throws IllegalArgumentException if that is no name of a schema
+     * @throws GuardException if the database refuses, or is not PostgreSQL, MySQL or MariaDB
+     */
+    public static void install(DataSource dataSource, String schema) {
+        installIn(dataSource, SqlName.parse("schema", schema));
     }
 
     /**
@@ -85,34 +112,119 @@ public enum GuardFunctions {
      * @throws GuardException if the database refuses
      */
     public static void purge(DataSource dataSource) {
+        purgeBy(JdbcGuard.on(dataSource));
+    }
+
+    /**
+     * Purges as {@link #purge(DataSource)} does, but in the tables of the given schema.
+     *
+     * @throws IllegalArgumentException if that is no name of a schema
+     * @throws GuardException if the database refuses
+     */
+    public static void purge(DataSource dataSource, String schema) {
+        purgeBy(JdbcGuard.on(dataSource).schema(schema));
+    }
+
+    /**
+     * Returns a script for Flyway, psql or mysql that does what {@link #install(DataSource)} does. The script is safe
+     * to run again.
+     */
+    public String script() {
+        return scriptFor(null);
+    }
+
+    /**
+     * Returns a script that does what {@link #install(DataSource, String)} does.
+     *
+     * @throws IllegalArgumentException if that is no name of a schema
+     */
+    public String script(String schema) {
+        return scriptFor(SqlName.parse("schema", schema));
+    }
+
+    /** Returns the statements of {@link #script()} as a Liquibase changelog in formatted SQL. */
+    public String liquibaseChangelog() {
+        return changelogFor(null);
+    }
+
+    /**
+     * Returns the statements of {@link #script(String)} as a Liquibase changelog in formatted SQL.
+     *
+     * @throws IllegalArgumentException if that is no name of a schema
+     */
+    public String liquibaseChangelog(String schema) {
+        return changelogFor(SqlName.parse("schema", schema));
+    }
+
+    private static void installIn(DataSource dataSource, @Nullable SqlName schema) {
+        try {
+            GuardFunctions functions;
+            try (Connection connection = dataSource.getConnection()) {
+                functions = of(connection);
+            }
+            if (functions == POSTGRESQL) {
+                functions.createFunctions(dataSource, schema);
+            } else {
+                functions.createProcedures(dataSource, schema);
+            }
+        } catch (SQLException failure) {
+            throw new GuardException(
+                    "the guard's functions were not installed: " + SqlFailures.summary(failure), failure);
+        }
+    }
+
+    private static void purgeBy(JdbcGuardBuilder guard) {
         try {
             // A purge covers all resources, whichever one its guard has.
-            JdbcGuard.on(dataSource).resource("any").build().purge();
+            guard.resource("any").build().purge();
         } catch (SQLException failure) {
             throw new GuardException("the expired fences were not all deleted: " + failure.getMessage(), failure);
         }
     }
 
-    /**
-     * Returns a script for Flyway, psql or mysql that creates the tables and the routines. The script is safe to run
-     * again.
-     */
-    public String script() {
-        return this == MYSQL ? "DELIMITER //\n" + joined(DELIMITER) + "DELIMITER ;\n" : joined(";\n");
+    private String scriptFor(@Nullable SqlName schema) {
+        return this == MYSQL ? "DELIMITER //\n" + mySqlScript(schema) + "DELIMITER ;\n" : postgresBlock(schema);
     }
 
-    /** Returns the statements of {@link #script} as a Liquibase changelog in formatted SQL. */
-    public String liquibaseChangelog() {
+    private String changelogFor(@Nullable SqlName schema) {
         return "--liquibase formatted sql\n--changeset mandate:functions runOnChange:true "
-                + (this == MYSQL ? "endDelimiter://\n" + joined(DELIMITER) : "splitStatements:false\n" + joined(";\n"));
+                + (this == MYSQL
+                        ? "endDelimiter://\n" + mySqlScript(schema)
+                        : "splitStatements:false\n" + postgresBlock(schema));
     }
 
-    private String joined(String delimiter) {
+    /** One statement, so that a refusal stops all of it and the search path is restored, however it is run. */
+    private String postgresBlock(@Nullable SqlName schema) {
+        return "DO $mandate$\nDECLARE\n  home regnamespace;\n  path_before text := current_setting('search_path');\n"
+                + "BEGIN\nPERFORM pg_advisory_xact_lock(" + INSTALLATION_LOCK + ");\n"
+                + PostgresHome.creating(schema == null ? null : PlPgSql.requireShort(schema), true)
+                + (schema == null ? KEEP_OWN_SCHEMA : "PERFORM set_config('search_path', home::text, true);\n")
+                + String.join(";\n", statements())
+                + ";\nPERFORM set_config('search_path', path_before, true);\nEND\n$mandate$;\n";
+    }
+
+    private String mySqlScript(@Nullable SqlName schema) {
         TableDefinitions tables = new TableDefinitions(dialect);
-        return Stream.concat(
-                        Stream.of(tables.fence(TableDefinitions.FENCE), tables.operations(TableDefinitions.OPERATIONS)),
-                        statements().stream())
-                .collect(Collectors.joining(delimiter, "", delimiter));
+        List<String> all = new ArrayList<>(schema == null ? MySqlHome.refusal() : List.of());
+        all.add(tables.fence(prefix(schema) + TableDefinitions.FENCE));
+        all.add(tables.operations(prefix(schema) + TableDefinitions.OPERATIONS));
+        if (schema != null) {
+            all.add(MySqlHome.note(schema));
+        }
+        all.addAll(procedures(schema));
+        return String.join(DELIMITER, all) + DELIMITER;
+    }
+
+    /** A procedure finds tables and other procedures in its own database. USE would outlast a migration. */
+    private List<String> procedures(@Nullable SqlName schema) {
+        String qualified = "$0" + Matcher.quoteReplacement(prefix(schema));
+        return statements().stream()
+                .map(sql -> BEFORE_ROUTINE.matcher(sql).replaceFirst(qualified))
+                .toList();
+    }
+
+    private static String prefix(@Nullable SqlName schema) {
+        return schema == null ? "" : MySqlHome.quoted(schema.text()) + ".";
     }
 
     private static GuardFunctions of(Connection connection) throws SQLException {
@@ -129,28 +241,42 @@ public enum GuardFunctions {
                 "they exist for PostgreSQL, MySQL and MariaDB, and this is " + product + "; use JdbcGuard there");
     }
 
-    private void create(Connection connection) throws SQLException {
-        if (this == POSTGRESQL) {
-            execute(connection, List.of("SELECT pg_advisory_xact_lock(" + INSTALLATION_LOCK + ")"));
-            execute(connection, statements());
-            return;
+    private void createFunctions(DataSource dataSource, @Nullable SqlName schema) throws SQLException {
+        String block = postgresBlock(schema);
+        try (Transaction transaction = Transaction.begin(dataSource, null)) {
+            SecondFence.report(transaction.connection(), PlPgSql.run(transaction.connection(), block));
+            transaction.commit();
         }
-        execute(connection, List.of("DO GET_LOCK('mandate_functions', 60)"));
-        try {
-            // Procedures are replaced by dropping them, which takes their grants and fails the calls meanwhile.
-            if (!areCurrent(connection)) {
-                execute(connection, statements());
+        // A guard sees whether its connections come through Pgpool-II, and leaves a note for the functions.
+        JdbcGuardBuilder guard = JdbcGuard.on(dataSource).resource("any");
+        (schema == null ? guard : guard.schema(schema.toString())).build().createTables();
+    }
+
+    private void createProcedures(DataSource dataSource, @Nullable SqlName schema) throws SQLException {
+        if (schema == null) {
+            SecondFence.refuseOnMySql(dataSource);
+        }
+        new TableCreation(dataSource, new GuardSchema(schema)).run();
+        try (Transaction transaction = Transaction.begin(dataSource, null)) {
+            Connection connection = transaction.connection();
+            execute(connection, List.of("DO GET_LOCK('mandate_functions', 60)"));
+            try {
+                // Procedures are replaced by dropping them, which takes their grants and fails the calls meanwhile.
+                if (!areCurrent(connection, schema)) {
+                    execute(connection, procedures(schema));
+                }
+            } finally {
+                execute(connection, List.of("DO RELEASE_LOCK('mandate_functions')"));
             }
-        } finally {
-            execute(connection, List.of("DO RELEASE_LOCK('mandate_functions')"));
+            transaction.commit();
         }
     }
 
-    private boolean areCurrent(Connection connection) throws SQLException {
+    private boolean areCurrent(Connection connection, @Nullable SqlName schema) throws SQLException {
         long current = Sql.of(
-                        "SELECT COUNT(*) FROM information_schema.routines WHERE routine_schema = DATABASE()"
-                                + " AND routine_comment = ?",
-                        edition(source()))
+                        "SELECT COUNT(*) FROM information_schema.routines WHERE routine_comment = ?", edition(source()))
+                .plus(" AND routine_schema = ")
+                .plus(schema == null ? Sql.of("DATABASE()") : Sql.of("?", schema.text()))
                 .rows(connection, Sql.UNTIMED, row -> row.getLong(1))
                 .get(0);
         return current

@@ -25,6 +25,12 @@ public final class GuardSchema {
         this.prefix = name == null ? "" : null;
     }
 
+    /** Returns null if no schema was named. */
+    @Nullable
+    SqlName name() {
+        return name;
+    }
+
     /** @throws SQLException if there is no such schema */
     String table(Connection connection, String table) throws SQLException {
         String known = prefix;

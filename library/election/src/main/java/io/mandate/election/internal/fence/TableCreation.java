@@ -1,11 +1,13 @@
 package io.mandate.election.internal.fence;
 
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
@@ -29,10 +31,12 @@ public final class TableCreation {
         this.schema = schema;
     }
 
+    /** Also warns of a {@link SecondFence}. */
     public void run() throws SQLException {
         for (int tries = 1; ; tries++) {
             try {
-                createMissing();
+                boolean isNew = createMissing();
+                SecondFence.survey(dataSource, schema.name(), isNew);
                 return;
             } catch (SQLException failure) {
                 if (!SqlFailures.isLostCreation(failure) || tries == TRIES_MAX) {
@@ -42,20 +46,37 @@ public final class TableCreation {
         }
     }
 
-    private void createMissing() throws SQLException {
+    /** Returns whether the fence was missing. */
+    private boolean createMissing() throws SQLException {
         TableDefinitions definitions;
         try (Connection connection = dataSource.getConnection()) {
             definitions = new TableDefinitions(Dialect.of(connection));
         }
-        if (!has(FenceTable.NAME)) {
-            execute(on(FenceTable.NAME, definitions::fence));
+        boolean isNew = !has(FenceTable.NAME);
+        if (isNew) {
+            execute(connection -> definitions.fence(newTable(connection, FenceTable.NAME)));
         }
         if (!has(OperationTable.NAME)) {
-            execute(on(OperationTable.NAME, definitions::operations));
+            execute(connection -> definitions.operations(newTable(connection, OperationTable.NAME)));
         }
         if (definitions.needsIndex() && !hasIndex()) {
             execute(on(OperationTable.NAME, definitions::index));
         }
+        return isNew;
+    }
+
+    /**
+     * PostgreSQL creates a table in the first schema of the search path, where it would hide one in a later schema that
+     * this user could not read. So both tables go where the search path finds a fence.
+     */
+    private String newTable(Connection connection, String table) throws SQLException {
+        if (schema.name() != null || Dialect.exactlyOf(connection) != Dialect.POSTGRESQL) {
+            return schema.table(connection, table);
+        }
+        List<String> found = Sql.of("SELECT relnamespace::regnamespace::text FROM pg_catalog.pg_class"
+                        + " WHERE oid = to_regclass('mandate_fence')")
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1));
+        return found.isEmpty() ? table : found.get(0) + "." + table;
     }
 
     private boolean has(String table) {

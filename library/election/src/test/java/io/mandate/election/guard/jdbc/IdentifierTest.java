@@ -269,8 +269,8 @@ class IdentifierTest {
             guard.once(TERM, "a", connection -> "");
             assertThat(Database.number(dataSource, "SELECT COUNT(*) FROM " + quoted(schema) + ".mandate_operation"))
                     .isOne();
-            assertThat(Database.number(dataSource, "SELECT token FROM " + quoted(schema) + ".mandate_fence"))
-                    .isEqualTo(3);
+            String token = "SELECT token FROM " + quoted(schema) + ".mandate_fence WHERE resource = 'invoices'";
+            assertThat(Database.number(dataSource, token)).isEqualTo(3);
             Database.execute(dataSource, "DROP SCHEMA " + quoted(schema) + " CASCADE");
         }
     }

@@ -40,7 +40,8 @@ abstract class FunctionConformance extends GuardConformance<Connection> {
     void createTables() throws SQLException {
         synchronized (INSTALLED) {
             if (!INSTALLED.contains(server)) {
-                GuardFunctions.install(database);
+                // Other tests have the guard's tables in schemas beside this one.
+                GuardFunctions.install(database, server == Server.POSTGRESQL ? "public" : "mandate");
                 INSTALLED.add(server);
             }
         }
