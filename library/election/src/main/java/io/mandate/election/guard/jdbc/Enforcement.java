@@ -5,11 +5,13 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.fence.JdbcGuardOptions;
 import io.mandate.election.internal.fence.SecondFence;
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.GuardLog;
 import io.mandate.election.internal.sql.PlPgSql;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.SqlName;
 import io.mandate.election.internal.sql.TableNames;
 import io.mandate.election.internal.sql.Transaction;
+import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -20,6 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Makes PostgreSQL refuse writes to a table from transactions that have not passed the fence of a {@link JdbcGuard}.
@@ -39,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 public final class Enforcement {
     /** The SQLState of a refused write. */
     public static final String SQL_STATE = "P0M10";
+
+    private static final Logger LOG = GuardLog.of("Enforcement");
 
     /** Each is tried for every statement; a prefix stands for any number. */
     private static final int RESOURCES_MAX = 100;
@@ -123,6 +128,9 @@ public final class Enforcement {
      * guard's tables if they are missing. If the same enforcement is already installed, this method locks no table and
      * needs no ownership, so every instance may call it at start-up.
      *
+     * <p>A new partition or cascading foreign key lacks a trigger, although its writes are refused already. If this
+     * user may not add that trigger, or the table is busy, this method logs {@code enforcement-incomplete} and returns.
+     *
      * @throws IllegalStateException if neither a resource nor a prefix was added
      * @throws GuardException if the database refuses the change, or is not PostgreSQL
      */
@@ -187,6 +195,10 @@ public final class Enforcement {
             try (Transaction transaction = Transaction.begin(dataSource, Connection.TRANSACTION_READ_COMMITTED)) {
                 List<SQLWarning> warnings = PlPgSql.run(transaction.connection(), block);
                 SecondFence.report(transaction.connection(), warnings);
+                warnings.stream()
+                        .filter(warning -> EnforcementSql.INCOMPLETE.equals(warning.getSQLState()))
+                        .map(warning -> LogText.escaped(SqlFailures.summary(warning)))
+                        .forEach(problem -> LOG.warn("enforcement-incomplete problem=\"{}\"", problem));
                 transaction.commit();
             }
         } catch (SQLException failure) {

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The two functions are never replaced, because releases share them. Changed ones need new names.
  */
 final class EnforcementSql {
+    /** The SQLState of the warning that a trigger was left to a later call. */
+    static final String INCOMPLETE = "01M12";
+
     /** An AFTER trigger, because a BEFORE trigger also fires for an INSERT that does nothing on a conflict. */
     private static final String NOTE = """
             DECLARE
@@ -173,9 +176,20 @@ final class EnforcementSql {
               END LOOP;
             """;
 
+    /**
+     * A trigger can wait if those that exist refuse the table's writes: the copied row triggers of a new partition, or
+     * the statement trigger of a table with a new cascade. The right is checked first, because CREATE TRIGGER queues
+     * for the table's lock before it checks.
+     */
     private static final String CREATE_MISSING_TRIGGERS = """
-              FOR item IN SELECT c.oid::regclass AS member, family || suffix AS name, events, level
+              FOR item IN SELECT c.oid::regclass AS member, family || suffix AS name, events, level, CASE
+                    WHEN suffix = '' AND firing @> ARRAY[family || '_inserts', family || '_changes']
+                      THEN 'a TRUNCATE that names it passes unguarded'
+                    WHEN suffix = '_changes' AND NOT has_relatives AND family = ANY (firing)
+                      THEN 'a cascade is refused even if it reaches no row' END AS meanwhile
                   FROM pg_class c, LATERAL (SELECT c.oid = target OR NOT relispartition AS needs_own_rows,
+                    ARRAY(SELECT tgname::text FROM pg_trigger
+                      WHERE tgrelid = c.oid AND tgenabled IN ('O', 'A')) AS firing,
                     relkind = 'p' OR EXISTS (SELECT FROM pg_inherits WHERE inhrelid = c.oid) AS has_relatives,
                     EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid
                       AND (confdeltype IN ('c', 'n', 'd') OR confupdtype IN ('c', 'n', 'd'))) AS has_cascades) facts,
@@ -188,8 +202,22 @@ final class EnforcementSql {
                   WHERE c.oid = ANY (tree) AND needed
                     AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = family || suffix)
                   ORDER BY array_position(tree, c.oid) LOOP
-                EXECUTE format('CREATE TRIGGER %I %s ON %s FOR EACH %s %s',
+                candidate := format('CREATE TRIGGER %I %s ON %s FOR EACH %s %s',
                   item.name, item.events, item.member, item.level, action);
+                IF item.meanwhile IS NULL THEN
+                  EXECUTE candidate;
+                  CONTINUE;
+                END IF;
+                BEGIN
+                  IF has_table_privilege(item.member, 'TRIGGER') THEN
+                    EXECUTE candidate;
+                    CONTINUE;
+                  END IF;
+                EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN
+                  NULL;
+                END;
+                RAISE WARNING 'table % refuses unguarded writes, but % until its owner repeats the enforcement while'
+                  ' the table is not busy', item.member, item.meanwhile USING ERRCODE = '01M12';
               END LOOP;
             """;
 

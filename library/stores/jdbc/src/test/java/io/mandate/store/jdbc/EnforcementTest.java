@@ -160,14 +160,83 @@ class EnforcementTest {
         assertThat(db.text("SHOW lock_timeout")).isEqualTo("7s");
     }
 
-    @Test
-    void anApplicationNeedsNoFurtherRightsAndCannotChangeIt() throws SQLException {
-        invoices.apply(db.source);
+    /** Returns the URL of a user who may write the tables that exist, and owns nothing. */
+    private String applicationUrl() throws SQLException {
         db.run(("CREATE ROLE %1$s LOGIN; GRANT USAGE ON SCHEMA %1$s TO %1$s;"
                         + " GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA %1$s TO %1$s;"
                         + " REVOKE ALL ON ALL FUNCTIONS IN SCHEMA %1$s FROM PUBLIC")
                 .formatted(db.name));
-        String url = db.url.replace("user=postgres", "user=" + db.name);
+        return db.url.replace("user=postgres", "user=" + db.name);
+    }
+
+    private Enforcement partitionedOrders() throws SQLException {
+        db.run("CREATE TABLE orders (id INT) PARTITION BY LIST (id)");
+        Enforcement orders = Enforcement.on("orders").resource("orders").lockTimeout(Duration.ofMinutes(1));
+        orders.apply(db.source);
+        return orders;
+    }
+
+    @Test
+    void anApplicationStartsAfterPartitionsWereAdded() throws SQLException {
+        Enforcement orders = partitionedOrders();
+        db.run(
+                "CREATE TABLE created PARTITION OF orders FOR VALUES IN (1)",
+                "CREATE TABLE attached (id INT); ALTER TABLE orders ATTACH PARTITION attached FOR VALUES IN (2)",
+                "CREATE TABLE divided PARTITION OF orders FOR VALUES IN (3) PARTITION BY LIST (id)",
+                "CREATE TABLE below PARTITION OF divided DEFAULT");
+
+        try (Warnings warnings = new Warnings("io.mandate.election.guard.jdbc.Enforcement")) {
+            orders.apply(Server.at(applicationUrl()));
+            assertThat(warnings.containing("table below"))
+                    .singleElement()
+                    .asString()
+                    .contains("TRUNCATE");
+        }
+
+        db.assertRefused("INSERT INTO created VALUES (1)");
+        db.assertRefused("INSERT INTO attached VALUES (2)");
+        db.assertRefused("INSERT INTO below VALUES (3)");
+    }
+
+    @Test
+    void soDoesTheOwnerWhileANewPartitionIsBusy() throws SQLException {
+        Enforcement orders = partitionedOrders();
+        db.run("CREATE TABLE busy PARTITION OF orders DEFAULT");
+        db.run("BEGIN", "LOCK TABLE busy IN ROW EXCLUSIVE MODE");
+        // Calls take turns by this lock, and the short timeout must not run out behind another test.
+        String alone = "SELECT pg_advisory_lock(1835101796, 1701733999)";
+
+        Server.execute(db.url, alone, orders.lockTimeout(Duration.ofMillis(20)).applySql());
+
+        db.run("COMMIT");
+        orders.lockTimeout(Duration.ofMinutes(1)).apply(db.source);
+        db.assertRefused("TRUNCATE busy");
+    }
+
+    @Test
+    void anApplicationStartsAfterACascadeWasAdded() throws SQLException {
+        invoices.apply(db.source);
+        db.run("CREATE TABLE customer (id INT PRIMARY KEY)");
+        db.run("ALTER TABLE invoice ADD FOREIGN KEY (id) REFERENCES customer ON DELETE CASCADE");
+
+        invoices.apply(Server.at(applicationUrl()));
+
+        db.assertRefused("DELETE FROM invoice");
+    }
+
+    @Test
+    void aRepetitionFailsIfWritesToANewChildWouldPass() throws SQLException {
+        invoices.apply(db.source);
+        db.run("CREATE TABLE credit () INHERITS (invoice)");
+        DataSource application = Server.at(applicationUrl());
+
+        assertThatThrownBy(() -> invoices.apply(application)).hasMessageContainingAll("credit", "as the owner");
+    }
+
+    @Test
+    void anApplicationNeedsNoFurtherRightsAndCannotChangeIt() throws SQLException {
+        invoices.apply(db.source);
+        String url = applicationUrl();
         DataSource application = Server.at(url);
 
         invoices.apply(application);

@@ -48,7 +48,8 @@ class GuardSchemaTest {
         }
 
         JdbcGuard guardOfOps() {
-            JdbcGuard guard = JdbcGuard.on(in(app)).resource("invoices").schema(ops).build();
+            JdbcGuard guard =
+                    JdbcGuard.on(in(app)).resource("invoices").schema(ops).build();
             guard.createTables();
             return guard;
         }
