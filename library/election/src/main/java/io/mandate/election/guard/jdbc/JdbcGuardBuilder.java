@@ -72,7 +72,8 @@ public final class JdbcGuardBuilder {
     /**
      * Sets whether a new leader ends the guarded transactions of earlier leaders on PostgreSQL, MySQL and MariaDB; the
      * default is true. With false, this guard neither ends other transactions nor marks its own transactions for other
-     * guards to end, so a frozen leader blocks its successor. The guard does the same by itself behind Pgpool-II and Vitess.
+     * guards to end, so a frozen leader blocks its successor. The guard does the same by itself behind Pgpool-II and
+     * Vitess.
      */
     public JdbcGuardBuilder endStaleTransactions(boolean end) {
         this.endsStaleTransactions = end;

@@ -1,6 +1,5 @@
 package io.mandate.election.spi.jdbc;
 
-import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -50,20 +49,14 @@ public final class SqlStates {
             return ofOracle(code, state);
         }
         // MariaDB's driver throws the JDK's own exceptions, with the server's state.
-        return state.equals(GENERAL) || isOfConnectorJ(failure) ? ofMySql(code, state) : state;
-    }
-
-    /** The failure of a batch has the driver's exception as its cause. */
-    private static boolean isOfConnectorJ(SQLException failure) {
-        Throwable own = failure instanceof BatchUpdateException ? failure.getCause() : failure;
-        return own != null && own.getClass().getName().startsWith("com.mysql.");
+        return state.equals(GENERAL) ? ofMySql(code, state) : state;
     }
 
     private static String ofMySql(int code, String state) {
         return switch (code) {
             // With innodb_snapshot_isolation, MariaDB refuses to lock a row that is newer than the snapshot.
             case 1020 -> CONFLICT;
-            // Connector/J says 40001, although the transaction goes on and keeps its locks.
+            // Connector/J says 40001 instead, and programs rely on the retry that follows.
             case 1205 -> LOCK_TIMEOUT;
             default -> state;
         };

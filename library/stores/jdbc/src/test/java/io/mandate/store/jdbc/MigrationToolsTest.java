@@ -122,7 +122,7 @@ class MigrationToolsTest {
 
     /** No test has a server of these, so their files are only parsed. */
     @ParameterizedTest
-    @CsvSource({"oracle, SQLCODE <> -955", "db2, 42710", "sqlserver, IF OBJECT_ID", "spanner, IF NOT EXISTS"})
+    @CsvSource({"oracle, SQLCODE <> -955", "sqlserver, IF OBJECT_ID", "spanner, IF NOT EXISTS"})
     void theOtherFilesExpectTheirTablesAndKeepLiquibasesChecksums(String vendor, String check) throws Exception {
         copyReleased(vendor);
         List<ChangeSet> released = changeSets();

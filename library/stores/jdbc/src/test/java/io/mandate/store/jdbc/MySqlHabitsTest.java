@@ -53,16 +53,17 @@ class MySqlHabitsTest {
 
     @ParameterizedTest
     @MethodSource("drivers")
-    void aLockWaitTimeoutIsNoConflict(String url) throws SQLException {
+    void aLockWaitTimeoutIsATimeoutUnlessTheDriverCallsItAConflict(String url) throws SQLException {
         try (Connection waiter = withOneRow(url, "innodb_lock_wait_timeout=0");
                 Statement statement = waiter.createStatement();
                 Connection holder = DriverManager.getConnection(url)) {
             holder.setAutoCommit(false);
             Queries.execute(holder, "UPDATE habit SET n = 1");
 
-            assertState("HYT00", () -> statement.execute("UPDATE habit SET n = 2"));
+            String state = url.startsWith("jdbc:mysql") ? "40001" : "HYT00";
+            assertState(state, () -> statement.execute("UPDATE habit SET n = 2"));
             statement.addBatch("UPDATE habit SET n = 2");
-            assertState("HYT00", statement::executeBatch);
+            assertState(state, statement::executeBatch);
         }
     }
 
