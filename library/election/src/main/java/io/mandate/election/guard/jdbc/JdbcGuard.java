@@ -300,7 +300,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     private boolean probe(Term term) {
         term.requireValid(Duration.ZERO);
         boolean connected = false;
-        try (Transaction neverCommitted = Transaction.begin(dataSource, Connection.TRANSACTION_READ_COMMITTED)) {
+        try (Transaction neverCommitted = Transaction.begin(dataSource, null)) {
             connected = true;
             fence.advance(neverCommitted.connection(), term);
             return true;

@@ -15,6 +15,8 @@ import org.slf4j.Logger;
 public final class Transaction implements AutoCloseable {
     private static final Logger LOG = GuardLog.of("Transaction");
 
+    private static final String ACTIVE_TRANSACTION = "25001";
+
     private final Connection connection;
     private final boolean autoCommitBefore;
     /** Null if it was not changed. */
@@ -39,18 +41,48 @@ public final class Transaction implements AutoCloseable {
         Connection connection = dataSource.getConnection();
         Integer before = null;
         try {
-            if (isolation != null && connection.getTransactionIsolation() != isolation) {
-                int level = connection.getTransactionIsolation();
-                connection.setTransactionIsolation(isolation);
-                before = level;
-            }
             boolean autoCommit = connection.getAutoCommit();
+            if (isolation != null && !beginsAt(connection, isolation)) {
+                int level = connection.getTransactionIsolation();
+                if (level != isolation) {
+                    connection.setTransactionIsolation(isolation);
+                    before = level;
+                }
+            }
             connection.setAutoCommit(false);
             return new Transaction(connection, autoCommit, before);
         } catch (SQLException | RuntimeException | Error failure) {
             // Which settings were changed is unknown.
             discard(connection, failure);
             throw failure;
+        }
+    }
+
+    /**
+     * Sets the level of one transaction on PostgreSQL. The driver would set that of the session, which a pooler such as
+     * PgBouncer passes on to other clients. Returns false if the driver has to do it after all.
+     */
+    private static boolean beginsAt(Connection connection, int isolation) throws SQLException {
+        if (Dialect.of(connection) != Dialect.POSTGRESQL) {
+            return false;
+        }
+        String level = switch (isolation) {
+            case Connection.TRANSACTION_SERIALIZABLE -> "SERIALIZABLE";
+            case Connection.TRANSACTION_REPEATABLE_READ -> "REPEATABLE READ";
+            default -> "READ COMMITTED";
+        };
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("SET TRANSACTION ISOLATION LEVEL " + level);
+            return true;
+        } catch (SQLException refusal) {
+            if (!ACTIVE_TRANSACTION.equals(refusal.getSQLState())) {
+                throw refusal;
+            }
+            // With autosave, the driver has set a savepoint first.
+            connection.rollback();
+            connection.setAutoCommit(true);
+            return false;
         }
     }
 
