@@ -437,18 +437,17 @@ BEGIN
 END
 //
 
--- As MySqlOperations: reads the first operation between two numbers as last committed, and locks no gap beyond it.
+-- As MySqlOperations: reads the operation after a number as last committed. MIN takes one step into the index.
 DROP PROCEDURE IF EXISTS mandate_internal_next
 //
-CREATE PROCEDURE mandate_internal_next(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, above BIGINT, below BIGINT,
+CREATE PROCEDURE mandate_internal_next(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, above BIGINT,
   OUT its_number BIGINT, OUT its_millis BIGINT, OUT its_id LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin)
 SQL SECURITY INVOKER
 BEGIN
-  SELECT n.operation_number, o.recorded_millis, o.operation_id INTO its_number, its_millis, its_id
-    FROM mandate_operation n IGNORE INDEX (PRIMARY) STRAIGHT_JOIN mandate_operation o FORCE INDEX (PRIMARY)
-      ON o.resource = n.resource AND o.operation_id = n.operation_id
-    WHERE n.resource = name AND n.operation_number > above AND n.operation_number < below
-    ORDER BY n.operation_number LIMIT 1 FOR UPDATE;
+  SELECT MIN(operation_number) INTO its_number FROM mandate_operation WHERE resource = name AND operation_number > above
+    FOR UPDATE;
+  SELECT recorded_millis, operation_id INTO its_millis, its_id FROM mandate_operation
+    WHERE resource = name AND operation_number = its_number FOR UPDATE;
 END
 //
 
@@ -462,12 +461,11 @@ BEGIN
   DECLARE times BIGINT DEFAULT 1 << 42;
   DECLARE place, its_millis, stop BIGINT;
   DECLARE its_id LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
-  CALL mandate_internal_next(name, 0, latest + 1, place, its_millis, its_id);
+  CALL mandate_internal_next(name, 0, place, its_millis, its_id);
   IF place <= latest - 100000 OR MOD(its_millis, times) < before_millis THEN
     IF its_millis DIV times <> base DIV times AND latest - place > 100 THEN
       -- No index finds our operations behind those with another retention, so each purge tries another place.
-      CALL mandate_internal_next(name, place - 1 + FLOOR(RAND() * (latest - place)), latest + 1, place, its_millis,
-        its_id);
+      CALL mandate_internal_next(name, place - 1 + FLOOR(RAND() * (latest - place)), place, its_millis, its_id);
     END IF;
     SET stop = LEAST(place + 100, latest);
     WHILE place < stop DO
@@ -478,7 +476,7 @@ BEGIN
           SET stop = place;
         END IF;
       END IF;
-      CALL mandate_internal_next(name, place, latest + 1, place, its_millis, its_id);
+      CALL mandate_internal_next(name, place, place, its_millis, its_id);
     END WHILE;
   END IF;
 END
@@ -507,13 +505,12 @@ BEGIN
   END;
   INSERT INTO mandate_operation (resource, operation_id, operation_number, token, recorded_millis, result)
     VALUES (name, operation, lower_number, 0, 0, ''), (name, ' bracket', upper_number, 0, 0, '');
-  CALL mandate_internal_next(name, lower_number, upper_number + 1, latest, its_millis, its_id);
+  CALL mandate_internal_next(name, lower_number, latest, its_millis, its_id);
   IF latest = upper_number THEN
     SET latest = 0;
   ELSE
-    SELECT operation_number INTO latest FROM mandate_operation IGNORE INDEX (PRIMARY) WHERE resource = name
-      AND operation_number > lower_number AND operation_number < upper_number
-      ORDER BY operation_number DESC LIMIT 1 FOR UPDATE;
+    SELECT MAX(operation_number) INTO latest FROM mandate_operation WHERE resource = name
+      AND operation_number < upper_number FOR UPDATE;
   END IF;
   DELETE FROM mandate_operation WHERE resource = name AND operation_id = ' bracket';
   DELETE FROM mandate_operation WHERE resource = name AND operation_id = operation;

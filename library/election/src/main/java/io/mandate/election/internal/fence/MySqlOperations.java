@@ -25,6 +25,11 @@ record MySqlOperations(OperationTable table, boolean brackets) {
     /** Grows, so that each pair of brackets lies within the deleted ones, and no read has to step over those. */
     private static final AtomicLong PAIRS = new AtomicLong();
 
+    /** How many operations with other retentions a purge steps over. Each step costs two requests. */
+    private static final int KEPT_MAX = 4;
+
+    private record Recorded(String id, long millis, long nowMillis) {}
+
     /** A user who may not delete would leave the brackets behind, and so reads the snapshot. */
     static MySqlOperations of(OperationTable table, Passage passage) throws SQLException {
         boolean readsLock = passage.mayHaveSnapshot()
@@ -55,40 +60,66 @@ record MySqlOperations(OperationTable table, boolean brackets) {
         }
     }
 
-    /** Returns the smallest number from this one on. */
-    long numberFrom(long from, long last) throws SQLException {
-        return between("n.operation_number", from - 1, last + 1)
-                .plus(" ORDER BY n.operation_number LIMIT 1" + locking())
-                .number(table.connection());
+    /** Returns the smallest number from this one on, of which there must be one. */
+    long numberFrom(long from) throws SQLException {
+        return edge("MIN", " > ?", from - 1);
     }
 
-    /** Deletes by primary key, because a range would lock its gaps. The condition is on the table {@code o}. */
-    void delete(long from, long to, Sql condition) throws SQLException {
-        List<String> ids = between("o.operation_id", from - 1, to + 1)
-                .plus(condition)
-                .plus(locking())
-                .rows(table.connection(), Sql.UNTIMED, row -> row.getString(1));
-        for (String id : ids) {
-            delete(id);
+    /** Deletes by primary key, because a range would lock its gaps. There must be an operation after {@code to}. */
+    void delete(long from, long to, Expired expired) throws SQLException {
+        if (!brackets) {
+            Sql ids = Sql.of("SELECT operation_id")
+                    .plus(table.rows())
+                    .plus(" AND operation_number BETWEEN ? AND ?", from, to)
+                    .plus(expired.condition());
+            for (String id : ids.rows(table.connection(), Sql.UNTIMED, row -> row.getString(1))) {
+                delete(id);
+            }
+            return;
+        }
+        int kept = 0;
+        for (long number = numberFrom(from); number <= to && kept < KEPT_MAX; number = numberFrom(number + 1)) {
+            Recorded operation = recorded(number);
+            if (expired.includes(number, operation.millis())) {
+                delete(operation.id());
+            } else if (expired.concerns(operation.millis())) {
+                return;
+            } else {
+                kept++;
+            }
         }
     }
 
     private Found bounds(long lower, long upper) throws SQLException {
+        long first = numberFrom(lower + 1);
+        Recorded oldest = recorded(first);
+        return first == upper
+                ? new Found(null, oldest.nowMillis(), 0, 0, 0)
+                : new Found(null, oldest.nowMillis(), first, oldest.millis(), edge("MAX", " < ?", upper));
+    }
+
+    /**
+     * The server answers such an aggregate by one step into the index. For a range or an order it compares costs, and
+     * sometimes scans, and so locks, the whole index.
+     */
+    private long edge(String aggregate, String bound, long number) throws SQLException {
+        return Sql.of("SELECT " + aggregate + "(operation_number)")
+                .plus(table.rows())
+                .plus(" AND operation_number" + bound, number)
+                .plus(brackets ? " FOR UPDATE" : "")
+                .number(table.connection());
+    }
+
+    private Recorded recorded(long number) throws SQLException {
         Dialect dialect = table.dialect();
-        Found first = between(dialect.now() + ", n.operation_number, o.recorded_millis", lower, upper + 1)
-                .plus(" ORDER BY n.operation_number LIMIT 1 FOR UPDATE")
+        return Sql.of("SELECT operation_id, recorded_millis, " + dialect.now())
+                .plus(table.rows())
+                .plus(" AND operation_number = ? FOR UPDATE", number)
                 .rows(
                         table.connection(),
                         Sql.UNTIMED,
-                        row -> new Found(null, dialect.millis(row, 1), row.getLong(2), row.getLong(3), 0))
+                        row -> new Recorded(row.getString(1), row.getLong(2), dialect.millis(row, 3)))
                 .get(0);
-        if (first.first() == upper) {
-            return new Found(null, first.nowMillis(), 0, 0, 0);
-        }
-        long last = between("n.operation_number", lower, upper)
-                .plus(" ORDER BY n.operation_number DESC LIMIT 1 FOR UPDATE")
-                .number(table.connection());
-        return new Found(null, first.nowMillis(), first.first(), first.firstMillis(), last);
     }
 
     private Found done(String operationId) throws SQLException {
@@ -101,21 +132,6 @@ record MySqlOperations(OperationTable table, boolean brackets) {
                     + " without having it: create the table as in META-INF/mandate/sql");
         }
         return found.get(0);
-    }
-
-    /**
-     * Selects by number. The index of the numbers has all that is read of {@code n}, and the primary key finds the
-     * rest. Otherwise a small table would be scanned, and all of its rows locked.
-     */
-    private Sql between(String columns, long above, long below) {
-        return Sql.of("SELECT " + columns + " FROM " + table.name() + " n IGNORE INDEX (PRIMARY) STRAIGHT_JOIN ")
-                .plus(table.name() + " o FORCE INDEX (PRIMARY) ON o.resource = n.resource")
-                .plus(" AND o.operation_id = n.operation_id WHERE n.resource = ?", table.resource())
-                .plus(" AND n.operation_number > ? AND n.operation_number < ?", above, below);
-    }
-
-    private String locking() {
-        return brackets ? " FOR UPDATE" : "";
     }
 
     private void delete(String operationId) throws SQLException {

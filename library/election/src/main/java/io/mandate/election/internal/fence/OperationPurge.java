@@ -47,18 +47,13 @@ final class OperationPurge {
         if (before.first() == 0) {
             return;
         }
-        String alias = mySql == null ? "" : "o.";
-        Retention ofFirst = retention.forRow(table.resource(), before.firstMillis());
-        if (isFirstPast(ofFirst, before)) {
-            long base = before.firstMillis() - before.firstMillis() % Retention.TIMES;
-            delete(table, mySql, before.first(), before, isPast(alias, before, base, ofFirst));
-        } else if (isFirstPast(retention, before)) {
-            delete(
-                    table,
-                    mySql,
-                    somewhere(table, mySql, before),
-                    before,
-                    isPast(alias, before, retention.base(), retention));
+        long baseOfFirst = before.firstMillis() - before.firstMillis() % Retention.TIMES;
+        Expired likeFirst = Expired.of(baseOfFirst, retention.forRow(table.resource(), before.firstMillis()), before);
+        Expired own = Expired.of(retention.base(), retention, before);
+        if (likeFirst.wouldInclude(before.first(), before.firstMillis())) {
+            delete(table, mySql, before.first(), before, likeFirst);
+        } else if (own.wouldInclude(before.first(), before.firstMillis())) {
+            delete(table, mySql, somewhere(table, mySql, before), before, own);
         }
     }
 
@@ -97,18 +92,6 @@ final class OperationPurge {
         }
     }
 
-    private static boolean isFirstPast(Retention kept, Found before) {
-        return before.first() <= before.last() + 1 - kept.count()
-                || before.firstMillis() % Retention.TIMES < before.nowMillis() - kept.ageMillis();
-    }
-
-    /** @param base {@link Retention#base} of the operations to be deleted */
-    private static Sql isPast(String alias, Found before, long base, Retention kept) {
-        return Sql.of(" AND " + alias + "recorded_millis BETWEEN ? AND ?", base, base + Retention.TIMES - 1)
-                .plus(" AND (" + alias + "operation_number <= ?", before.last() + 1 - kept.count())
-                .plus(" OR " + alias + "recorded_millis < ?)", base + before.nowMillis() - kept.ageMillis());
-    }
-
     /**
      * Returns the number of some operation. No index finds those of this guard behind others that are kept for longer,
      * so each purge tries another place. The gap that earlier purges have left leads to the oldest ones.
@@ -121,7 +104,7 @@ final class OperationPurge {
         }
         long from = before.first() + Math.floorMod((before.last() * SCATTER) >>> 1, numbers);
         if (mySql != null) {
-            return mySql.numberFrom(from, before.last());
+            return mySql.numberFrom(from);
         }
         Sql later = table.rows().plus(" AND operation_number >= ?", from);
         Sql next = table.dialect() == Dialect.POSTGRESQL
@@ -130,7 +113,7 @@ final class OperationPurge {
         return next.number(table.connection());
     }
 
-    private void delete(OperationTable table, @Nullable MySqlOperations mySql, long from, Found before, Sql isPast)
+    private void delete(OperationTable table, @Nullable MySqlOperations mySql, long from, Found before, Expired expired)
             throws SQLException {
         Connection connection = table.connection();
         long to = Math.min(from + ROWS_MAX - 1, before.last());
@@ -139,9 +122,12 @@ final class OperationPurge {
         Savepoint undo = aborts && !hasDeleted ? connection.setSavepoint() : null;
         try {
             if (mySql != null) {
-                mySql.delete(from, to, isPast);
+                mySql.delete(from, to, expired);
             } else {
-                Sql.of("DELETE").plus(numbered(table, from, to)).plus(isPast).write(connection, Sql.UNTIMED);
+                Sql.of("DELETE")
+                        .plus(numbered(table, from, to))
+                        .plus(expired.condition())
+                        .write(connection, Sql.UNTIMED);
             }
             hasDeleted = true;
         } catch (SQLException failure) {

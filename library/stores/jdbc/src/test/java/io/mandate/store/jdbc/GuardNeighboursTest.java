@@ -103,6 +103,24 @@ class GuardNeighboursTest {
         }
     }
 
+    /** While a dump keeps deleted rows in the index, a range of it looks larger than the whole table. */
+    @Test
+    void operationsBlockNoNeighbourWhileAnOldSnapshotIsOpen() throws SQLException {
+        assumeFalse(database.isPostgres);
+        Connection neighbour = impatient();
+        record(neighbour, "l", "k");
+        database.reading();
+        Connection open = database.begin(TRANSACTION_SERIALIZABLE);
+        for (int operation = 0; operation < 150; operation++) {
+            record(open, "m", "id-" + operation);
+        }
+        database.once(open, "m", 1, "last");
+
+        assertNeighboursWrite(neighbour, "1");
+
+        assertThat(database.once(open, "m", 1, "id-7")).isFalse();
+    }
+
     @Test
     void aNewFenceBlocksNoOtherNewFenceWhereSuccessorsWait() throws SQLException {
         assumeFalse(database.usesFunctions);

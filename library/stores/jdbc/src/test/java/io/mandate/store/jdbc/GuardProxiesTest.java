@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.GuardFunctions;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.guard.jdbc.JdbcIsolation;
 import io.mandate.election.guard.jdbc.JdbcRow;
 import io.mandate.election.spi.TermText;
 import io.mandate.fixtures.Pgpool;
@@ -71,6 +72,24 @@ class GuardProxiesTest {
             assertThat(pgpool.hasDetachedServer()).isFalse();
         } finally {
             servers.end();
+        }
+    }
+
+    @Test
+    void anIsolationLevelDoesNotStayOnTheSessionsOfAPooler() throws SQLException {
+        try (GuardedDatabase database = new GuardedDatabase("PostgreSQL")) {
+            for (String url : List.of(database.url, database.url + "&autosave=always")) {
+                String levels = "SELECT current_setting('transaction_isolation') || ', '"
+                        + " || current_setting('default_transaction_isolation')";
+                JdbcGuard guard = JdbcGuard.on(Server.at(url))
+                        .resource("account")
+                        .isolation(JdbcIsolation.SERIALIZABLE)
+                        .build();
+
+                String seen = guard.update(database.term(1), connection -> Queries.text(connection, levels));
+
+                assertThat(seen).startsWith(url.equals(database.url) ? "serializable, read committed" : "serializable");
+            }
         }
     }
 

@@ -1,0 +1,36 @@
+package io.mandate.election.internal.fence;
+
+import io.mandate.election.internal.fence.OperationTable.Found;
+import io.mandate.election.internal.sql.Sql;
+
+/**
+ * The operations of one {@link Retention} that are past it.
+ *
+ * @param base {@link Retention#base} of these operations
+ */
+record Expired(long base, long numberMax, long beforeMillis) {
+    /** Returns those that are past a retention once the next operation is recorded. */
+    static Expired of(long base, Retention kept, Found before) {
+        return new Expired(base, before.last() + 1 - kept.count(), before.nowMillis() - kept.ageMillis());
+    }
+
+    /** Whether an operation has this retention. */
+    boolean concerns(long recordedMillis) {
+        return recordedMillis >= base && recordedMillis - base < Retention.TIMES;
+    }
+
+    /** Whether an operation would be past this retention if it had it. */
+    boolean wouldInclude(long number, long recordedMillis) {
+        return number <= numberMax || recordedMillis % Retention.TIMES < beforeMillis;
+    }
+
+    boolean includes(long number, long recordedMillis) {
+        return concerns(recordedMillis) && wouldInclude(number, recordedMillis);
+    }
+
+    /** As {@link #includes}, as the end of an SQL condition. */
+    Sql condition() {
+        return Sql.of(" AND recorded_millis BETWEEN ? AND ?", base, base + Retention.TIMES - 1)
+                .plus(" AND (operation_number <= ? OR recorded_millis < ?)", numberMax, base + beforeMillis);
+    }
+}
