@@ -1,0 +1,37 @@
+package io.mandate.verify.bank;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A few seeds of {@code ./dev bank}, with Java and the SQL functions side by side. */
+@Tag("servers")
+class BankTest {
+    private static Bank bank;
+
+    @BeforeAll
+    static void open() throws Exception {
+        bank = new Bank(Build.present(), Path.of("target", "branches.log"));
+    }
+
+    @AfterAll
+    static void close() throws Exception {
+        bank.end();
+    }
+
+    /** Each server at REPEATABLE READ, PostgreSQL at its default, and MySQL at SERIALIZABLE, where reads lock. */
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 12})
+    void noMoneyIsLostAndTheBystanderIsNotHarmed(long seed) throws Exception {
+        Round round = bank.run(seed);
+
+        assertThat(round.faults())
+                .as("%s; ./dev seed bank %d runs it again", round.plan().setup(), seed)
+                .isEmpty();
+    }
+}
