@@ -437,10 +437,11 @@ BEGIN
 END
 //
 
--- As MySqlOperations: reads the operation after a number as last committed. MIN takes one step into the index.
+-- As MySqlOperations: reads the operation after a number as last committed. MIN takes one step into the index,
+-- on MariaDB only if the type of the name is no longer than that of the column.
 DROP PROCEDURE IF EXISTS mandate_internal_next
 //
-CREATE PROCEDURE mandate_internal_next(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, above BIGINT,
+CREATE PROCEDURE mandate_internal_next(name VARCHAR(200) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, above BIGINT,
   OUT its_number BIGINT, OUT its_millis BIGINT, OUT its_id LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin)
 SQL SECURITY INVOKER
 BEGIN
@@ -486,7 +487,7 @@ END
 -- NULL if the operation was done before, and 0 if the resource has none.
 DROP PROCEDURE IF EXISTS mandate_internal_latest
 //
-CREATE PROCEDURE mandate_internal_latest(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
+CREATE PROCEDURE mandate_internal_latest(name VARCHAR(200) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
   operation LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, OUT latest BIGINT)
 SQL SECURITY INVOKER
 BEGIN
