@@ -354,7 +354,8 @@ BEGIN
   SET is_taken = last_token <> own_token OR last_writer <> own_writer;
   -- As FenceVersion: every write changes the low bits, and the mark of an enclosing write stays.
   SET low = last_version & 1048575;
-  SET low = IF(low >= 524288 AND NOT is_taken, (low & 1048560) | ((low + 1) & 15), (MOD(low >> 4, 32767) + 1) << 4);
+  SET low = IF(low >= 524288 AND NOT is_taken AND may_have_snapshot, (low & 1048560) | ((low + 1) & 15),
+    (MOD(low >> 4, 32767) + 1) << 4);
   SET next_version = (1 << 62) | ((own_writer >> 25) << 48) | ((own_writer & 33554431) << 20) | low;
   IF is_taken THEN
     IF lock_millis = 0 THEN

@@ -339,8 +339,9 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
                     + product + "; omit it, and have the server end idle transactions or sessions by its own settings");
         }
         try (Statement statement = connection.createStatement()) {
-            // LOCAL ends with the transaction, so that the pool gets its connection back as it was.
-            statement.execute("SET LOCAL idle_in_transaction_session_timeout = " + timeout.toMillis());
+            // The setting ends with the transaction. Pgpool-II would send a SET to its standby too, which then idles.
+            statement.execute("/*NO LOAD BALANCE*/ SELECT set_config('idle_in_transaction_session_timeout', '"
+                    + timeout.toMillis() + "', true)");
         }
     }
 

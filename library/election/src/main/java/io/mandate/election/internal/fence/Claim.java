@@ -39,6 +39,11 @@ record Claim(
                 term, marking, mayHaveSnapshot, mark, marking == Marking.NONE ? mark.outer : mark.own, null, false);
     }
 
+    /** Returns this claim for a transaction that has done nothing yet, so that a mark in the row is a leftover. */
+    Claim asFirst() {
+        return new Claim(term, Marking.FIRST, mayHaveSnapshot, mark, version, found, takes);
+    }
+
     /** An SQL condition: the row is the term's, and can be written without being read. */
     Sql isRenewable(Dialect dialect) {
         return Sql.of("election = ? AND token = ? AND ", term.election(), term.token())

@@ -11,6 +11,7 @@ import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class Fencing {
     /** A round fails only if the row has passed to another term meanwhile, or if the snapshot is old. */
     private static final int ROUNDS_MAX = 4;
+
+    /** MariaDB's error under {@code innodb_snapshot_isolation}, which has the state of a general error. */
+    private static final int CHANGED_SINCE_SNAPSHOT = 1020;
 
     private final DataSource dataSource;
     private final JdbcGuardOptions options;
@@ -109,6 +113,10 @@ public final class Fencing {
             TermAccess.stateOf(term).admitted(table.resource());
             return new Passage(term, written.mark(), mayHaveSnapshot);
         } catch (SQLException failure) {
+            if (table.dialect() == Dialect.MYSQL && failure.getErrorCode() == CHANGED_SINCE_SNAPSHOT) {
+                throw new SQLTransactionRollbackException(
+                        failure.getMessage(), SqlFailures.SERIALIZATION_FAILURE, CHANGED_SINCE_SNAPSHOT, failure);
+            }
             throw SqlFailures.isTimeout(failure)
                     ? timedOut(table, Duration.ofNanos(System.nanoTime() - startNanos), failure)
                     : SqlFailures.ofTable(table.name(), failure);

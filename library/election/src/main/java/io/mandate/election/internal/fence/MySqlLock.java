@@ -29,7 +29,9 @@ final class MySqlLock implements FenceLock {
     }
 
     @Override
-    public @Nullable Claim lock(FenceTable table, Claim claim) throws SQLException {
+    public @Nullable Claim lock(FenceTable table, Claim given) throws SQLException {
+        // Below a leftover mark, versions repeat after 16 writes, and would hide those from a SnapshotCheck.
+        Claim claim = given.mayHaveSnapshot() ? given : given.asFirst();
         try (FirstWriters.Turn turn = FirstWriters.await(table, claim.term())) {
             if (lockAndRenew(table, claim)) {
                 turn.locked(claim);

@@ -1,8 +1,8 @@
 package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
-import io.mandate.election.internal.sql.MySqlSession;
 import io.mandate.election.internal.sql.Sql;
+import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class MySqlLook implements AutoCloseable {
     private static final int NO_SUCH_SESSION = 1094;
 
-    /** The server's clock, in microseconds. */
-    private static final String NOW = "TIMESTAMPDIFF(MICROSECOND, '2000-01-01', UTC_TIMESTAMP(6))";
+    /** The server's clock, in seconds with six decimals. */
+    private static final String NOW = "UNIX_TIMESTAMP(NOW(6))";
 
     /** How long after a look its KILL may arrive: the first try gets the least, and each further one twice as much. */
     private static final long DELAY_MICROS_MIN = 250;
 
     private static final long DELAY_MICROS_MAX = 1_024_000;
 
-    private record Sighting(HolderRow holder, long server, long micros) {}
+    private record Sighting(HolderRow holder, long server, BigDecimal seconds) {}
 
     private final FenceTable holders;
     private final FenceTable fences;
@@ -90,8 +90,11 @@ final class MySqlLook implements AutoCloseable {
                         || term.remaining().isZero()) {
                     return false;
                 }
-                execute("KILL CONNECTION IF(" + MySqlSession.IS_WRITABLE + " AND @@server_id = " + seen.server()
-                        + " AND " + NOW + " < " + (seen.micros() + delay) + ", " + predecessor.session() + ", 0)");
+                // Keep this to comparisons of numbers: MySQL 9.6 crashes on some other expressions if it prepares a
+                // KILL.
+                execute("KILL CONNECTION IF(NOT @@read_only AND @@server_id = " + seen.server() + " AND " + NOW + " < "
+                        + seen.seconds().add(BigDecimal.valueOf(delay, 6)).toPlainString() + ", "
+                        + predecessor.session() + ", 0)");
                 Eviction.logEnded(fences, term, predecessor.token(), predecessor.session());
                 return true;
             } catch (SQLException failure) {
@@ -134,7 +137,7 @@ final class MySqlLook implements AutoCloseable {
                         row -> new Sighting(
                                 new HolderRow(row.getString(1), row.getLong(2), row.getLong(3)),
                                 row.getLong(4),
-                                row.getLong(5)));
+                                row.getBigDecimal(5)));
         return rows.isEmpty() ? null : rows.get(0);
     }
 
@@ -153,6 +156,8 @@ final class MySqlLook implements AutoCloseable {
 
     private void execute(String sql) throws SQLException {
         try (Statement statement = fences.connection().createStatement()) {
+            // With a fetch size and useCursorFetch, Connector/J would have the server prepare the statement.
+            statement.setFetchSize(0);
             statement.execute(sql);
         }
     }

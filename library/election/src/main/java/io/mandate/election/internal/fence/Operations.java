@@ -7,6 +7,7 @@ import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -65,8 +66,24 @@ public final class Operations {
                 throw withinItself(operationId);
             }
         }
-        table.insert(
-                operationId, found.last() + 1, passage.term().token(), retention.base() + found.nowMillis(), result);
+        try {
+            table.insert(
+                    operationId,
+                    found.last() + 1,
+                    passage.term().token(),
+                    retention.base() + found.nowMillis(),
+                    result);
+        } catch (SQLException failure) {
+            // Without the right to delete, the search has read the snapshot, and the keys catch what that lacks.
+            throw passage.mayHaveSnapshot() && SqlFailures.isIntegrityViolation(failure)
+                    ? new SQLTransactionRollbackException(
+                            "another transaction has recorded an operation of " + options.resource() + " since this"
+                                    + " one's snapshot: run it again, and GRANT DELETE ON " + table.name()
+                                    + " to avoid this",
+                            SqlFailures.SERIALIZATION_FAILURE,
+                            failure)
+                    : failure;
+        }
         purge.run(table, mySql, found);
         return result;
     }

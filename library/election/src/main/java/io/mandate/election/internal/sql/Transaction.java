@@ -43,7 +43,10 @@ public final class Transaction implements AutoCloseable {
         Integer before = null;
         try {
             boolean autoCommit = connection.getAutoCommit();
-            if (isolation != null && !beginsAt(connection, isolation)) {
+            if (isolation != null && beginsAt(connection, isolation)) {
+                return new Transaction(connection, autoCommit, null);
+            }
+            if (isolation != null) {
                 int level = connection.getTransactionIsolation();
                 if (level != isolation) {
                     connection.setTransactionIsolation(isolation);

@@ -69,6 +69,23 @@ class GuardProxiesTest {
                     .hasMessageContaining("lock timeout");
 
             frozen.commit();
+            JdbcGuard busy = JdbcGuard.on(pooled)
+                    .resource("busy")
+                    .idleTransactionTimeout(Duration.ofHours(1))
+                    .build();
+            for (int session = 0; session < 8; session++) {
+                // Half of the sessions read from the standby, which would end them while they work on the primary.
+                busy.update(terms.term(1), connection -> {
+                    assertThat(Queries.text(
+                                    connection, "SELECT current_setting('idle_in_transaction_session_timeout')"))
+                            .isEqualTo("1h");
+                    assertThat(PostgresReplicas.count(
+                                    servers.standby(),
+                                    "pg_stat_activity WHERE query LIKE '%idle_in_tr%' AND pid <> pg_backend_pid()"))
+                            .isZero();
+                    return "";
+                });
+            }
             assertThat(pgpool.hasDetachedServer()).isFalse();
         } finally {
             servers.end();
@@ -117,6 +134,20 @@ class GuardProxiesTest {
             assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
             assertThat(Queries.rows(pooled, settings)).isEqualTo(before);
             assertThat(sent).noneMatch(sql -> sql.startsWith("SET TRANSACTION"));
+        }
+    }
+
+    @Test
+    void aDriverThatPreparesEveryStatementEndsThePredecessorAndNotTheServer() throws SQLException {
+        try (GuardedDatabase database = new GuardedDatabase("MySQL")) {
+            Connection frozen = frozen(database);
+            String url = database.url + "&useCursorFetch=true&defaultFetchSize=100";
+            // As a proxy may, this prepares the KILL too.
+            DataSource preparing = filtered(url, (method, sql) -> !method.equals("setFetchSize"));
+
+            JdbcGuard.on(preparing).resource("account").build().fence(database.term(2));
+
+            assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
         }
     }
 

@@ -3,9 +3,11 @@ package io.mandate.store.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +71,50 @@ class GuardSnapshotTest {
         database.withdraw("account", 2);
 
         assertConflict(old, "account", 2);
+    }
+
+    @Test
+    void aMarkThatWasCommittedDoesNotHideLaterWrites() throws SQLException {
+        assumeFalse(database.usesFunctions);
+        Connection unconfirmed = database.begin();
+        database.guard("account").build().enter(database.term(1), unconfirmed);
+        unconfirmed.commit();
+        Connection old = database.reading();
+        for (int write = 0; write < 16; write++) {
+            database.withdraw("account", 1);
+        }
+
+        assertConflict(old, "account", 2);
+    }
+
+    @Test
+    void mariaDbsOwnRefusalOfAnOldSnapshotIsAConflict() throws SQLException {
+        assumeTrue(database.server == Server.MARIADB && !database.usesFunctions);
+        Connection old = database.begin();
+        Queries.execute(old, "SET innodb_snapshot_isolation = ON");
+        database.balance(old);
+        database.withdraw("account", 1);
+
+        assertConflict(old, "account", 2);
+    }
+
+    @Test
+    void withoutTheRightToDeleteOnceOnAnOldSnapshotIsAConflict() throws SQLException {
+        onlyInnoDb();
+        String user = database.name + "@localhost";
+        Server.execute(database.url, "CREATE USER " + user, "GRANT SELECT, INSERT, UPDATE, EXECUTE ON * TO " + user);
+        try (Connection old = DriverManager.getConnection(database.url.replace("user=root", "user=" + database.name))) {
+            old.setAutoCommit(false);
+            database.balance(old);
+            Connection other = database.begin();
+            database.once(other, "us", 1, "remind");
+            other.commit();
+
+            assertThatThrownBy(() -> database.once(old, "us", 1, "bill"))
+                    .isInstanceOfSatisfying(
+                            SQLException.class,
+                            conflict -> assertThat(conflict.getSQLState()).isEqualTo("40001"));
+        }
     }
 
     @Test
