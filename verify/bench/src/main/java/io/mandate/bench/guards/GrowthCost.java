@@ -53,8 +53,20 @@ final class GrowthCost {
         }
     }
 
-    /** @param hasOldPlans whether the statements were planned while the tables were almost empty */
-    private record Load(int operations, int resources, int locks, boolean hasOldPlans) {}
+    /** When the statements were planned. */
+    private enum Plans {
+        FRESH(""),
+        OF_NEW_TABLES(", planned when new"),
+        OF_VACUUMED_TABLES(", planned when vacuumed");
+
+        final String title;
+
+        Plans(String title) {
+            this.title = title;
+        }
+    }
+
+    private record Load(int operations, int resources, int locks, Plans plans) {}
 
     private record Comparison(String name, Load small, Load large) {}
 
@@ -73,14 +85,15 @@ final class GrowthCost {
 
     private List<Comparison> comparisons() {
         List<Comparison> all = new ArrayList<>();
-        for (boolean old : isPostgres ? List.of(false, true) : List.of(false)) {
-            String plans = old ? ", planned when empty" : "";
+        for (Plans old : isPostgres ? List.of(Plans.values()) : List.of(Plans.FRESH)) {
+            String plans = old.title;
             Load base = new Load(OPERATIONS, RESOURCES, 0, old);
             all.add(new Comparison("operations" + plans, base, new Load(10 * OPERATIONS, RESOURCES, 0, old)));
             all.add(new Comparison("resources" + plans, base, new Load(OPERATIONS, 10 * RESOURCES, 0, old)));
         }
         if (isPostgres) {
-            all.add(new Comparison("foreign locks", new Load(1, 1, LOCKS, false), new Load(1, 1, 10 * LOCKS, false)));
+            all.add(new Comparison(
+                    "foreign locks", new Load(1, 1, LOCKS, Plans.FRESH), new Load(1, 1, 10 * LOCKS, Plans.FRESH)));
         }
         return all;
     }
@@ -115,13 +128,16 @@ final class GrowthCost {
     }
 
     private void prepare(Side side) throws SQLException, InterruptedException {
+        if (side.load.plans == Plans.OF_VACUUMED_TABLES) {
+            side.database.analyze();
+        }
         for (Write write : Write.values()) {
             for (int writes = 0; writes < WRITES_TO_FIX_PLANS; ) {
                 writes += block(side.database, write).size();
             }
         }
         side.database.fill(side.load.operations, side.load.resources);
-        if (!side.load.hasOldPlans) {
+        if (side.load.plans == Plans.FRESH) {
             side.database.analyze();
         }
     }

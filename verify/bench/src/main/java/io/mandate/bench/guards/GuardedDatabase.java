@@ -34,7 +34,6 @@ final class GuardedDatabase implements AutoCloseable {
             execute("ALTER TABLE mandate_fence SET (autovacuum_enabled = off)");
             execute("ALTER TABLE mandate_operation SET (autovacuum_enabled = off)");
         }
-        analyze();
     }
 
     JdbcGuard guard(String resource) {

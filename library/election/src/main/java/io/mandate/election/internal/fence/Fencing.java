@@ -111,7 +111,7 @@ public final class Fencing {
             }
             check.requireSafe(table.connection(), term);
             TermAccess.stateOf(term).admitted(table.resource());
-            return new Passage(term, written.mark(), mayHaveSnapshot);
+            return new Passage(term, written.mark(), marking == Marking.FIRST, mayHaveSnapshot);
         } catch (SQLException failure) {
             if (table.dialect() == Dialect.MYSQL && failure.getErrorCode() == CHANGED_SINCE_SNAPSHOT) {
                 throw new SQLTransactionRollbackException(

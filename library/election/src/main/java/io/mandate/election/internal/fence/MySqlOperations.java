@@ -4,7 +4,6 @@ import io.mandate.election.internal.fence.OperationTable.Found;
 import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,10 +30,8 @@ record MySqlOperations(OperationTable table, boolean brackets) {
     private record Recorded(String id, long millis, long nowMillis) {}
 
     /** A user who may not delete would leave the brackets behind, and so reads the snapshot. */
-    static MySqlOperations of(OperationTable table, Passage passage) throws SQLException {
-        boolean readsLock = passage.mayHaveSnapshot()
-                || table.connection().getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE;
-        return new MySqlOperations(table, readsLock && mayDelete(table));
+    static MySqlOperations of(OperationTable table, boolean needsBrackets) throws SQLException {
+        return new MySqlOperations(table, needsBrackets && mayDelete(table));
     }
 
     Found find(String operationId) throws SQLException {

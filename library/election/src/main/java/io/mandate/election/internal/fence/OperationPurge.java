@@ -150,9 +150,7 @@ final class OperationPurge {
      */
     private static Sql numbered(OperationTable table, long from, long to) throws SQLException {
         Sql rows = table.rows().plus(" AND operation_number BETWEEN ? AND ?", from, to);
-        if (table.dialect() != Dialect.POSTGRESQL
-                || !PostgresServer.of(table.connection(), table.fence().timeout())
-                        .isPostgres()) {
+        if (!PostgresServer.has(table.fence())) {
             return rows;
         }
         // Rows of other partitions can have the same places.

@@ -53,10 +53,11 @@ record OperationTable(FenceTable fence, String name) {
     /** Selects from the fence's row, which is always there: not every database has a SELECT without a table. */
     Found find(String operationId) throws SQLException {
         String resource = dialect().resource();
+        boolean isPostgres = PostgresServer.has(fence);
         List<Found> found = Sql.of("SELECT " + dialect().now())
-                .plus(dialect() == Dialect.POSTGRESQL ? boundsByOrder() : bounds())
+                .plus(isPostgres ? boundsByOrder() : bounds())
                 .plus(", o.operation_id, o.result, o." + resource + " FROM " + fence.name() + " f LEFT JOIN ")
-                .plus(dialect() == Dialect.POSTGRESQL ? firstFrom(operationId) : Sql.of(name))
+                .plus(isPostgres ? firstFrom(operationId) : Sql.of(name))
                 .plus(" o ON o." + resource + " = ? AND o.operation_id = ?", resource(), operationId)
                 .plus(" WHERE f." + resource + " = ?", resource())
                 .rows(
@@ -114,7 +115,7 @@ record OperationTable(FenceTable fence, String name) {
      * and reads all operations of a large resource. An order with a limit leaves it only the right index.
      */
     private Sql boundsByOrder() {
-        Sql byNumber = rows().plus(" ORDER BY operation_number");
+        Sql byNumber = rowsOfUnseenResource().plus(" ORDER BY operation_number");
         return Sql.of(", (SELECT operation_number")
                 .plus(byNumber)
                 .plus(" LIMIT 1), (SELECT recorded_millis")
@@ -127,8 +128,13 @@ record OperationTable(FenceTable fence, String name) {
     /** As {@link #boundsByOrder}, for the id. */
     private Sql firstFrom(String operationId) {
         return Sql.of("(SELECT operation_id, result, resource")
-                .plus(rows())
-                .plus(" AND operation_id >= ? ORDER BY operation_id LIMIT 1)", operationId);
+                .plus(rowsOfUnseenResource())
+                .plus(" AND operation_id >= (SELECT ?) ORDER BY operation_id LIMIT 1)", operationId);
+    }
+
+    /** A planner that sees the name plans each call anew, which takes three times as long as the query. */
+    private Sql rowsOfUnseenResource() {
+        return Sql.of(" FROM " + name + " WHERE resource = (SELECT ?)", resource());
     }
 
     /** A table's collation, or settings of a session or a driver, can make texts compare loosely. CHAR pads them. */

@@ -29,6 +29,8 @@ public final class Operations {
     private final OperationPurge purge;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
+    private volatile long tokenWithPlainReads = -1;
+
     public Operations(JdbcGuardOptions options, GuardSchema schema) {
         this.options = options;
         this.schema = schema;
@@ -49,7 +51,9 @@ public final class Operations {
         MySqlOperations mySql;
         Found found;
         try {
-            mySql = table.dialect() == Dialect.MYSQL ? MySqlOperations.of(table, passage) : null;
+            mySql = table.dialect() == Dialect.MYSQL
+                    ? MySqlOperations.of(table, needsBrackets(connection, passage))
+                    : null;
             found = find(table, mySql, operationId);
         } catch (SQLException failure) {
             throw SqlFailures.ofTable(table.name(), failure);
@@ -86,6 +90,21 @@ public final class Operations {
         }
         purge.run(table, mySql, found);
         return result;
+    }
+
+    /** Asking for the level costs a request. The guard's own transactions all have the same, so each term asks once. */
+    private boolean needsBrackets(Connection connection, Passage passage) throws SQLException {
+        if (passage.mayHaveSnapshot()) {
+            return true;
+        }
+        if (passage.isGuardsOwn() && tokenWithPlainReads == passage.term().token()) {
+            return false;
+        }
+        boolean readsLock = connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE;
+        if (passage.isGuardsOwn() && !readsLock) {
+            tokenWithPlainReads = passage.term().token();
+        }
+        return readsLock;
     }
 
     private static Found find(OperationTable table, @Nullable MySqlOperations mySql, String operationId)

@@ -5,7 +5,8 @@ import io.mandate.election.Term;
 /**
  * A transaction's passage through a fence.
  *
+ * @param isGuardsOwn whether the guard has begun the transaction, and not its caller
  * @param mayHaveSnapshot whether the transaction may read from a snapshot that is older than its lock, and so miss what
  *     other transactions of its term have written
  */
-public record Passage(Term term, Mark mark, boolean mayHaveSnapshot) {}
+public record Passage(Term term, Mark mark, boolean isGuardsOwn, boolean mayHaveSnapshot) {}

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.fence;
 
+import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.DriverInternals;
 import io.mandate.election.internal.sql.Recent;
 import io.mandate.election.internal.sql.Sql;
@@ -38,13 +39,21 @@ record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBu
     static PostgresServer of(Connection connection, Duration timeout) throws SQLException {
         DatabaseMetaData metaData = connection.getMetaData();
         String login = metaData.getUserName() + " " + metaData.getURL();
-        PostgresServer known = ASKED.get(login);
+        // If one kind of connection cannot be asked for its route, another kind may.
+        String ofKind = login + " " + connection.getClass().getName();
+        PostgresServer ofLogin = ASKED.get(login);
+        PostgresServer known = ofLogin != null ? ofLogin : ASKED.get(ofKind);
         if (known != null) {
             return known;
         }
         PostgresServer asked = ask(connection, timeout);
-        // A connection that another guard has lent cannot be asked, and the next one may.
-        return asked.route == Route.UNKNOWN ? asked : ASKED.computeIfAbsent(login, first -> asked);
+        return ASKED.computeIfAbsent(asked.route == Route.UNKNOWN ? ofKind : login, first -> asked);
+    }
+
+    /** Whether a table is in PostgreSQL itself, for whose planner some statements are shaped. */
+    static boolean has(FenceTable table) throws SQLException {
+        return table.dialect() == Dialect.POSTGRESQL
+                && of(table.connection(), table.timeout()).isPostgres();
     }
 
     /** Commits the {@link #PGPOOL_ROW} if it is due. A user who may not write does not end sessions either. */

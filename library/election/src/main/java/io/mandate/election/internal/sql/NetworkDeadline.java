@@ -23,9 +23,8 @@ final class NetworkDeadline {
     private NetworkDeadline() {}
 
     static <T> T within(Connection connection, Duration timeout, Call<T> call) throws SQLException {
-        Dialect dialect = Dialect.of(connection);
         int limitMillis = (int) timeout.plus(MARGIN).toMillis();
-        int beforeMillis = dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL ? presentMillis(connection) : -1;
+        int beforeMillis = cancelsByRequest(connection) ? presentMillis(connection) : -1;
         if (beforeMillis < 0 || (beforeMillis > 0 && beforeMillis <= limitMillis)) {
             return call.run();
         }
@@ -37,6 +36,12 @@ final class NetworkDeadline {
         } finally {
             restore(connection, beforeMillis);
         }
+    }
+
+    /** MariaDB's own driver, which alone reports that name, has the server keep the timeout. */
+    private static boolean cancelsByRequest(Connection connection) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        return "PostgreSQL".equals(product) || "MySQL".equals(product);
     }
 
     /** Returns -1 if the driver has no such timeout. */
