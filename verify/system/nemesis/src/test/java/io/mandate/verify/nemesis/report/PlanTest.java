@@ -53,8 +53,8 @@ class PlanTest {
 
         assertThat(steps("simulations").stream().map(step -> step.replaceFirst(" .*", "")))
                 .containsExactlyInAnyOrderElementsOf(Simulations.kinds());
-        // The differential test sends real requests to real servers.
-        assertThat(replayed.results().map(kind -> kind.group(1)).filter(kind -> !kind.equals("differential")))
+        // The differential test and the bank send real requests to real servers.
+        assertThat(replayed.results().map(kind -> kind.group(1)).filter(kind -> !kind.matches("differential|bank")))
                 .isNotEmpty()
                 .isSubsetOf(Simulations.kinds());
     }
