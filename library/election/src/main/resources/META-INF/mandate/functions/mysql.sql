@@ -244,27 +244,44 @@ BEGIN
 END
 //
 
+DROP PROCEDURE IF EXISTS mandate_internal_conflict
+//
+CREATE PROCEDURE mandate_internal_conflict(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin)
+SQL SECURITY INVOKER
+BEGIN
+  DECLARE message VARCHAR(128) CHARACTER SET utf8mb4 DEFAULT LEFT(
+    CONCAT('run the transaction again, best at READ COMMITTED: its snapshot lacks a write to ', name), 128);
+  SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213, MESSAGE_TEXT = message;
+END
+//
+
 -- As SnapshotCheck: fails if the snapshot lacks a write of an earlier term. The row is locked, and not yet changed.
 DROP PROCEDURE IF EXISTS mandate_internal_require_snapshot
 //
 CREATE PROCEDURE mandate_internal_require_snapshot(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
-  last_token BIGINT, last_version BIGINT, is_taken BOOLEAN, lock_millis BIGINT)
+  last_token BIGINT, last_version BIGINT, is_taken BOOLEAN, lock_millis BIGINT, OUT is_current BOOLEAN)
 SQL SECURITY INVOKER
 BEGIN
   DECLARE seen_token, seen_version BIGINT DEFAULT 0;
   DECLARE is_recent BOOLEAN;
-  DECLARE message VARCHAR(128) CHARACTER SET utf8mb4;
   DECLARE CONTINUE HANDLER FOR NOT FOUND BEGIN END;
   SELECT token, version INTO seen_token, seen_version FROM mandate_fence WHERE resource = name;
-  SET is_recent = seen_token = last_token AND (seen_version = last_version OR NOT is_taken);
+  SET is_current = seen_token = last_token AND seen_version = last_version;
+  SET is_recent = is_current OR (seen_token = last_token AND NOT is_taken);
   IF NOT is_recent AND NOT is_taken AND lock_millis = 0 THEN
     SELECT CAST(election AS SIGNED) = seen_token AND token = last_token AND version = seen_version INTO is_recent
       FROM mandate_fence WHERE resource = CONCAT(' handover ', LEFT(SHA2(name, 256), 32)) FOR UPDATE;
   END IF;
+  IF is_recent AND NOT is_current THEN
+    -- The snapshot may lack writes of the term only if no earlier check has begun it.
+    BEGIN
+      DECLARE EXIT HANDLER FOR 1305 BEGIN END;
+      RELEASE SAVEPOINT mandate_checked;
+      SET is_recent = FALSE;
+    END;
+  END IF;
   IF NOT is_recent THEN
-    SET message = LEFT(CONCAT('run the transaction again, with its fences before its reads: its snapshot lacks a write',
-      ' to ', name), 128);
-    SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213, MESSAGE_TEXT = message;
+    CALL mandate_internal_conflict(name);
   END IF;
 END
 //
@@ -327,7 +344,9 @@ SQL SECURITY INVOKER
 BEGIN
   DECLARE own_token, own_writer, since, lock_millis, last_token, last_version, last_writer, low, next_version BIGINT;
   DECLARE own_election LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
-  DECLARE is_taken BOOLEAN;
+  DECLARE is_taken, is_current BOOLEAN DEFAULT FALSE;
+  -- Under innodb_snapshot_isolation, MariaDB refuses an old snapshot itself, with the state of a general error.
+  DECLARE EXIT HANDLER FOR 1020 CALL mandate_internal_conflict(name);
   CALL mandate_internal_require_name('a resource', name);
   CALL mandate_internal_term(term, own_token, own_writer, since, lock_millis, own_election);
   BEGIN
@@ -345,12 +364,15 @@ BEGIN
     CALL mandate_internal_require_engine();
   END IF;
   IF last_token > 0 AND (is_taken OR may_have_snapshot) THEN
-    CALL mandate_internal_require_snapshot(name, last_token, last_version, is_taken, lock_millis);
+    CALL mandate_internal_require_snapshot(name, last_token, last_version, is_taken, lock_millis, is_current);
     -- If the checks were the transaction's first reads, this ends their snapshot, too old for a later fence.
     ROLLBACK TO SAVEPOINT mandate_probe;
     CALL mandate_internal_read(name, term, last_token, last_version, last_writer);
   END IF;
   RELEASE SAVEPOINT mandate_probe;
+  IF is_current AND may_have_snapshot THEN
+    SAVEPOINT mandate_checked;
+  END IF;
   SET is_taken = last_token <> own_token OR last_writer <> own_writer;
   -- As FenceVersion: every write changes the low bits, and the mark of an enclosing write stays.
   SET low = last_version & 1048575;

@@ -214,7 +214,7 @@ BEGIN
       PERFORM mandate_internal_evict(name, own, tag, origin);
     END IF;
     -- A batch does not tell its resources, and is ended only if it is in the way.
-    IF is_held OR (mandate_internal_is_tagged(batch, own) AND mandate_internal_is_being_made(name, own)) THEN
+    IF mandate_internal_is_tagged(batch, own) AND (is_held OR mandate_internal_is_being_made(name, own)) THEN
       PERFORM mandate_internal_evict(name, own, batch, origin);
     END IF;
     IF fence.token IS NULL THEN

@@ -23,7 +23,7 @@ public final class GuardGoals {
     /** The arguments are a directory for the servers' data, and optionally {@code --short}. */
     public static void main(String[] arguments) throws Exception {
         boolean smoke = List.of(arguments).contains("--short");
-        writeCost(smoke ? 2 : 20, Path.of(arguments[0]));
+        writeCost(smoke ? 2 : 60, Path.of(arguments[0]));
         try (ServedStore postgres = ServedStore.postgres();
                 LeaseStore store = Stores.open(postgres.address());
                 DistributedLock lock = Election.on(store)

@@ -4,8 +4,10 @@ import io.mandate.election.Term;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.internal.fence.Fencing;
+import io.mandate.election.internal.fence.Operations;
 import io.mandate.election.internal.fence.Passage;
 import io.mandate.election.internal.loan.Loan;
+import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.Transaction;
 import io.mandate.election.spi.jdbc.SqlStates;
@@ -34,6 +36,7 @@ final class Attempt {
     private final String resource;
     private final Term term;
     private final Loan loan;
+    private @Nullable Sql postponed;
 
     Attempt(Transaction transaction, Fencing fence, String resource, Term term) {
         this.transaction = transaction;
@@ -41,11 +44,6 @@ final class Attempt {
         this.resource = resource;
         this.term = term;
         this.loan = new Loan(transaction.connection());
-    }
-
-    /** For the guard's own statements. */
-    Connection connection() {
-        return transaction.connection();
     }
 
     /** Runs the user's work; at most once. */
@@ -58,6 +56,15 @@ final class Attempt {
         }
         loan.continuity().settle();
         return result;
+    }
+
+    /** As {@link #lend}, unless an operation with this id was done before. */
+    String lendOnce(Operations operations, Passage passage, String id, GuardedWork<Connection, String> operation)
+            throws Exception {
+        Operations.Outcome outcome =
+                operations.unlessDone(transaction.connection(), passage, id, own -> lend(operation));
+        postponed = outcome.postponed();
+        return outcome.result();
     }
 
     /** Returns if it was written. Every exception but {@link OutcomeUnknownException} says that it was not. */
@@ -80,7 +87,7 @@ final class Attempt {
         // A mark that the work has committed survives a later rollback, and so proves nothing about it.
         boolean markMayDeceive = loan.continuity().isInDoubt() && loan.hasLostAConflict();
         boolean mayHaveLostLock = loan.continuity().isInDoubt() || loan.failure() != null;
-        if (markMayDeceive || !fence.unmark(connection(), passage, mayHaveLostLock)) {
+        if (markMayDeceive || !fence.unmark(transaction.connection(), passage, postponed, mayHaveLostLock)) {
             throw rolledBack(loan.failure());
         }
         term.requireValid(Duration.ZERO);

@@ -60,7 +60,9 @@ public final class FencedTransaction {
         Guard.requireName("operation id", operationId);
         requireUnconfirmed();
         try {
-            return operations.unlessDone(connection, passage, operationId, operation);
+            return operations
+                    .unlessDone(connection, passage, operationId, operation)
+                    .result();
         } catch (SQLException ofDatabase) {
             throw ofDatabase;
         } catch (Exception ofWork) {
@@ -81,7 +83,7 @@ public final class FencedTransaction {
     public void confirm() throws SQLException {
         requireUnconfirmed();
         confirmed = true;
-        if (connection.getAutoCommit() || !fence.unmark(connection, passage, true)) {
+        if (connection.getAutoCommit() || !fence.unmark(connection, passage, null, true)) {
             throw new OutcomeUnknownException(
                     resource,
                     "the fence was lost before the commit: the database rolled back after an error that was caught,"

@@ -163,10 +163,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     @Override
     public String once(Term term, String operationId, GuardedWork<Connection, String> operation) {
         Guard.requireName("operation id", operationId);
-        return exclusively(
-                term,
-                (attempt, passage) -> operations.unlessDone(
-                        attempt.connection(), passage, operationId, own -> attempt.lend(operation)));
+        return exclusively(term, (attempt, passage) -> attempt.lendOnce(operations, passage, operationId, operation));
     }
 
     /**

@@ -154,6 +154,9 @@ public final class JdbcRow {
         long seen = writer == null ? SeenWriters.beforeUpdate(place, term) : Fence.WRITER_NOT_KEPT;
         Update update = described(connection, named, term, seen);
         try {
+            if (Dialect.of(connection) == Dialect.MYSQL) {
+                MySqlSession.of(connection).requireWritable();
+            }
             boolean commits = connection.getAutoCommit();
             int rows = execute(connection, update.sql(), update.parameters(), commits);
             if (rows > 1) {
@@ -162,9 +165,6 @@ public final class JdbcRow {
                         + (commits ? "all were written, because auto-commit is on" : "roll back"));
             }
             if (rows == 0) {
-                if (Dialect.of(connection) == Dialect.MYSQL) {
-                    MySqlSession.requireWritable(connection);
-                }
                 return isThere(connection, term, update.select(), place, seen);
             }
             if (isAnother(seen, term)) {
@@ -273,8 +273,7 @@ public final class JdbcRow {
         for (SqlName column : key.keySet()) {
             condition.add(resolved.quoted(resolved.column(column)) + " = ?");
         }
-        Sql admits = admits(term, quotedToken, quotedWriter, seen)
-                .plus(Dialect.of(connection) == Dialect.MYSQL ? " AND " + MySqlSession.IS_WRITABLE : "");
+        Sql admits = admits(term, quotedToken, quotedWriter, seen);
         List<@Nullable Object> parameters = new ArrayList<>(written.values());
         parameters.add(term.token());
         parameters.addAll(key.values());

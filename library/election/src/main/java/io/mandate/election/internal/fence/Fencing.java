@@ -89,11 +89,16 @@ public final class Fencing {
     /**
      * Takes a mark out. Returns false if the row does not have it.
      *
+     * @param postponed as in {@link Operations.Outcome}
      * @param mayWait false if no statement has failed or may have committed, so that the transaction has the lock
      */
-    public boolean unmark(Connection connection, Passage passage, boolean mayWait) throws SQLException {
+    public boolean unmark(Connection connection, Passage passage, @Nullable Sql postponed, boolean mayWait)
+            throws SQLException {
         FenceTable table = FenceTable.of(connection, schema, options);
         Sql unmarking = table.unmarking(passage.term(), passage.mark());
+        if (postponed != null) {
+            unmarking = Sql.of("WITH recorded AS (").plus(postponed).plus(") ").plus(unmarking);
+        }
         return way(table).unmark(connection, unmarking, mayWait ? table.timeout() : Sql.UNTIMED);
     }
 

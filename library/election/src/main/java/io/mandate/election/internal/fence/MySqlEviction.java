@@ -196,7 +196,7 @@ final class MySqlEviction {
             if (!server(url(other)).equals(server(waiter.place().url()))) {
                 throw new SQLException("the data source has given this thread another server than the writer");
             }
-            if (!other.getAutoCommit() && Objects.equals(MySqlSession.isInTransaction(other), true)) {
+            if (!other.getAutoCommit() && Objects.equals(MySqlSession.of(other).isInTransaction(), true)) {
                 return false;
             }
             try (MySqlLook look = new MySqlLook(tableOn(other, waiter), waiter.term())) {
@@ -227,7 +227,7 @@ final class MySqlEviction {
 
     private static String url(Connection connection) {
         try {
-            return String.valueOf(connection.getMetaData().getURL());
+            return MySqlSession.url(connection);
         } catch (SQLException closed) {
             return "";
         }

@@ -37,9 +37,8 @@ final class MySqlLock implements FenceLock {
                 turn.locked(claim);
                 return claim;
             }
-            FenceRow row = table.read(" AND " + MySqlSession.IS_WRITABLE + " FOR UPDATE");
+            FenceRow row = table.read(" FOR UPDATE");
             if (row == null) {
-                MySqlSession.requireWritable(table.connection());
                 return null;
             }
             Claim judged = claim.judge(table.resource(), row);
@@ -59,10 +58,12 @@ final class MySqlLock implements FenceLock {
         return eviction != null;
     }
 
-    /** Asking costs a request, but a check for an old snapshot would begin one. */
+    /** Asking costs a request, but a check for an old snapshot would begin one. It also refuses a former primary. */
     @Override
     public boolean mayHaveSnapshot(Connection connection) throws SQLException {
-        return !Objects.equals(MySqlSession.isInTransaction(connection), false);
+        MySqlSession session = MySqlSession.of(connection);
+        session.requireWritable();
+        return !Objects.equals(session.isInTransaction(), false);
     }
 
     @Override
@@ -72,13 +73,15 @@ final class MySqlLock implements FenceLock {
         }
     }
 
+    /** Also refuses a former primary; if possible within the UPDATE, which saves a request. */
     @Override
     public boolean unmark(Connection connection, Sql unmarking, Duration timeout) throws SQLException {
-        if (unmarking.plus(" AND " + MySqlSession.IS_WRITABLE).write(connection, timeout) > 0) {
+        if (!MySqlSession.logsStatements(connection)
+                && unmarking.plus(" AND " + MySqlSession.IS_WRITABLE).write(connection, timeout) > 0) {
             return true;
         }
-        MySqlSession.requireWritable(connection);
-        return false;
+        MySqlSession.of(connection).requireWritable();
+        return unmarking.write(connection, timeout) > 0;
     }
 
     /**
@@ -91,7 +94,7 @@ final class MySqlLock implements FenceLock {
         Sql fence = Sql.of("(?, ?, 0, 0) ON DUPLICATE KEY UPDATE", table.resource(), term.election());
         Sql version = claim.mayHaveSnapshot()
                 ? Sql.of("version")
-                : Sql.of("IF(" + MySqlSession.IS_WRITABLE + " AND ")
+                : Sql.of("IF(")
                         .plus(claim.isRenewable(Dialect.MYSQL))
                         .plus(", ")
                         .plus(claim.renewed(Dialect.MYSQL))

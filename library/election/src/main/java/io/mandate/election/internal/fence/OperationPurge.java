@@ -21,6 +21,9 @@ final class OperationPurge {
      */
     private static final int ROWS_MAX = 100;
 
+    /** A purge waits until the oldest row is overdue by this part of the retention, so that few calls pay for one. */
+    private static final int SLACK = 1_000;
+
     /** Scatters consecutive numbers: 2^64 divided by the golden ratio (Knuth, TAOCP 6.4). */
     private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
 
@@ -50,9 +53,11 @@ final class OperationPurge {
         long baseOfFirst = before.firstMillis() - before.firstMillis() % Retention.TIMES;
         Expired likeFirst = Expired.of(baseOfFirst, retention.forRow(table.resource(), before.firstMillis()), before);
         Expired own = Expired.of(retention.base(), retention, before);
-        if (likeFirst.wouldInclude(before.first(), before.firstMillis())) {
+        long number = before.first() + Math.min(retention.count() / SLACK, ROWS_MAX - 1);
+        long millis = before.firstMillis() + retention.ageMillis() / SLACK;
+        if (likeFirst.wouldInclude(number, millis)) {
             delete(table, mySql, before.first(), before, likeFirst);
-        } else if (own.wouldInclude(before.first(), before.firstMillis())) {
+        } else if (own.wouldInclude(number, millis)) {
             delete(table, mySql, somewhere(table, mySql, before), before, own);
         }
     }

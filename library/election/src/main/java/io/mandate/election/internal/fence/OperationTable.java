@@ -50,25 +50,17 @@ record OperationTable(FenceTable fence, String name) {
         return Sql.of(" FROM " + name + " WHERE " + dialect().resource() + " = ?", resource());
     }
 
-    /** Selects from the fence's row, which is always there: not every database has a SELECT without a table. */
     Found find(String operationId) throws SQLException {
-        String resource = dialect().resource();
-        boolean isPostgres = PostgresServer.has(fence);
-        List<Found> found = Sql.of("SELECT " + dialect().now())
-                .plus(isPostgres ? boundsByOrder() : bounds())
-                .plus(", o.operation_id, o.result, o." + resource + " FROM " + fence.name() + " f LEFT JOIN ")
-                .plus(isPostgres ? firstFrom(operationId) : Sql.of(name))
-                .plus(" o ON o." + resource + " = ? AND o.operation_id = ?", resource(), operationId)
-                .plus(" WHERE f." + resource + " = ?", resource())
-                .rows(
-                        connection(),
-                        Sql.UNTIMED,
-                        row -> new Found(
-                                result(row, 5, operationId),
-                                dialect().millis(row, 1),
-                                row.getLong(2),
-                                row.getLong(3),
-                                row.getLong(4)));
+        Sql query = PostgresServer.has(fence) ? findingByOrder(operationId) : finding(operationId);
+        List<Found> found = query.rows(
+                connection(),
+                Sql.UNTIMED,
+                row -> new Found(
+                        result(row, 5, operationId),
+                        dialect().millis(row, 1),
+                        row.getLong(2),
+                        row.getLong(3),
+                        row.getLong(4)));
         if (found.isEmpty()) {
             throw new SQLTransactionRollbackException(
                     "the transaction has lost the fence of " + resource() + " by a rollback: run it again",
@@ -77,12 +69,11 @@ record OperationTable(FenceTable fence, String name) {
         return found.get(0);
     }
 
-    void insert(String operationId, long number, long token, long recordedMillis, String result) throws SQLException {
-        Sql.of("INSERT INTO " + name + " (" + dialect().resource())
+    Sql inserting(String operationId, long number, long token, long recordedMillis, String result) {
+        return Sql.of("INSERT INTO " + name + " (" + dialect().resource())
                 .plus(", operation_id, operation_number, token, recorded_millis, result)")
                 .plus(" VALUES (?, ?, ?, ?, ?, ", resource(), operationId, number, token, recordedMillis)
-                .plus(dialect() == Dialect.H2 ? "COALESCE(?, CHR(0)))" : "?)", result)
-                .write(connection(), Sql.UNTIMED);
+                .plus(dialect() == Dialect.H2 ? "COALESCE(?, CHR(0)))" : "?)", result);
     }
 
     /** Reads the columns {@code operation_id, result, resource}. Returns null if they are. */
@@ -97,44 +88,37 @@ record OperationTable(FenceTable fence, String name) {
         return stored == null || stored.equals(EMPTY_ON_H2) ? "" : stored;
     }
 
-    private Sql bounds() {
-        Sql first = Sql.of("(SELECT MIN(operation_number)").plus(rows()).plus(")");
-        return Sql.of(", ")
-                .plus(first)
-                .plus(", (SELECT recorded_millis")
+    /** Selects from the fence's row, which is always there: not every database has a SELECT without a table. */
+    private Sql finding(String operationId) {
+        String resource = dialect().resource();
+        return Sql.of("SELECT " + dialect().now() + ", oldest.operation_number, oldest.recorded_millis,")
+                .plus(" (SELECT MAX(operation_number)")
                 .plus(rows())
-                .plus(" AND operation_number = ")
-                .plus(first)
-                .plus("), (SELECT MAX(operation_number)")
+                .plus("), o.operation_id, o.result, o." + resource + " FROM " + fence.name() + " f")
+                .plus(" LEFT JOIN " + name + " oldest ON oldest." + resource + " = ?", resource())
+                .plus(" AND oldest.operation_number = (SELECT MIN(operation_number)")
                 .plus(rows())
-                .plus(")");
+                .plus(") LEFT JOIN " + name + " o ON o." + resource + " = ?", resource())
+                .plus(" AND o.operation_id = ? WHERE f." + resource + " = ?", operationId, resource());
     }
 
     /**
      * PostgreSQL reuses a plan for the average resource, which may have one operation. Such a plan takes either index,
-     * and reads all operations of a large resource. An order with a limit leaves it only the right index.
+     * and reads all operations of a large resource. An order with a limit leaves it only the right index. OFFSET hides
+     * the name from the planner, which would plan each call anew, and take three times as long as the query.
      */
-    private Sql boundsByOrder() {
-        Sql byNumber = rowsOfUnseenResource().plus(" ORDER BY operation_number");
-        return Sql.of(", (SELECT operation_number")
-                .plus(byNumber)
-                .plus(" LIMIT 1), (SELECT recorded_millis")
-                .plus(byNumber)
-                .plus(" LIMIT 1), (SELECT operation_number")
-                .plus(byNumber)
-                .plus(" DESC LIMIT 1)");
-    }
-
-    /** As {@link #boundsByOrder}, for the id. */
-    private Sql firstFrom(String operationId) {
-        return Sql.of("(SELECT operation_id, result, resource")
-                .plus(rowsOfUnseenResource())
-                .plus(" AND operation_id >= (SELECT ?) ORDER BY operation_id LIMIT 1)", operationId);
-    }
-
-    /** A planner that sees the name plans each call anew, which takes three times as long as the query. */
-    private Sql rowsOfUnseenResource() {
-        return Sql.of(" FROM " + name + " WHERE resource = (SELECT ?)", resource());
+    private Sql findingByOrder(String operationId) {
+        return Sql.of(
+                "SELECT CURRENT_TIMESTAMP, oldest.*, (SELECT operation_number FROM " + name
+                        + " WHERE resource = given.name ORDER BY operation_number DESC LIMIT 1), o.*"
+                        + " FROM (SELECT ? AS name, ? AS id OFFSET 0) given"
+                        + " LEFT JOIN LATERAL (SELECT operation_number, recorded_millis FROM " + name
+                        + " WHERE resource = given.name ORDER BY operation_number LIMIT 1) oldest ON true"
+                        + " LEFT JOIN LATERAL (SELECT operation_id, result, resource FROM " + name
+                        + " WHERE resource = given.name AND operation_id >= given.id ORDER BY operation_id LIMIT 1) o"
+                        + " ON o.operation_id = given.id",
+                resource(),
+                operationId);
     }
 
     /** A table's collation, or settings of a session or a driver, can make texts compare loosely. CHAR pads them. */

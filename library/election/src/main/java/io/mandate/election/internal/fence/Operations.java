@@ -4,6 +4,7 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.internal.fence.OperationTable.Found;
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +21,14 @@ public final class Operations {
      * run none within it, by whichever guard.
      */
     private static final AtomicLongArray RECORDED = new AtomicLongArray(1_024);
+
+    /**
+     * The result of an operation.
+     *
+     * @param postponed the INSERT that records it, if that is left to {@link Fencing#unmark} to save a request. That
+     *     happens only in the guard's own transactions on PostgreSQL
+     */
+    public record Outcome(String result, @Nullable Sql postponed) {}
 
     private record Running(Thread thread, String operationId) {}
 
@@ -43,7 +52,7 @@ public final class Operations {
      *
      * @throws IllegalStateException if the operation runs within itself
      */
-    public String unlessDone(
+    public Outcome unlessDone(
             Connection connection, Passage passage, String operationId, GuardedWork<Connection, String> operation)
             throws Exception {
         OperationTable table = new OperationTable(
@@ -59,7 +68,7 @@ public final class Operations {
             throw SqlFailures.ofTable(table.name(), failure);
         }
         if (found.result() != null) {
-            return found.result();
+            return new Outcome(found.result(), null);
         }
         int counter = Math.floorMod(options.resource().hashCode(), RECORDED.length());
         long recordedBefore = RECORDED.get(counter);
@@ -70,13 +79,20 @@ public final class Operations {
                 throw withinItself(operationId);
             }
         }
+        long token = passage.term().token();
+        Sql insert =
+                table.inserting(operationId, found.last() + 1, token, retention.base() + found.nowMillis(), result);
+        boolean postpones = passage.isGuardsOwn() && PostgresServer.has(table.fence());
+        if (!postpones) {
+            record(table, passage, insert);
+        }
+        purge.run(table, mySql, found);
+        return new Outcome(result, postpones ? insert : null);
+    }
+
+    private void record(OperationTable table, Passage passage, Sql insert) throws SQLException {
         try {
-            table.insert(
-                    operationId,
-                    found.last() + 1,
-                    passage.term().token(),
-                    retention.base() + found.nowMillis(),
-                    result);
+            insert.write(table.connection(), Sql.UNTIMED);
         } catch (SQLException failure) {
             // Without the right to delete, the search has read the snapshot, and the keys catch what that lacks.
             throw passage.mayHaveSnapshot() && SqlFailures.isIntegrityViolation(failure)
@@ -88,8 +104,6 @@ public final class Operations {
                             failure)
                     : failure;
         }
-        purge.run(table, mySql, found);
-        return result;
     }
 
     /** Asking for the level costs a request. The guard's own transactions all have the same, so each term asks once. */

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.fence;
 
+import io.mandate.election.internal.sql.Dialect;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ final class PlainLock implements FenceLock {
             return claim;
         }
         Claim judged = claim.judge(table.resource(), table.read(""));
+        if (judged.takes() && claim.marking() != Claim.Marking.FIRST && table.dialect() == Dialect.H2) {
+            SnapshotCheck.warnIfPerTable(table);
+        }
         return table.take(judged) ? judged : null;
     }
 

@@ -25,9 +25,13 @@ final class PostgresEviction {
 
     private record Sighting(long transaction, boolean hasOthers) {}
 
+    /** The shortest lock timeout, so that the write after one that has timed out always looks. */
+    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+
     private final PostgresTag tag;
     private final TagBudget budget;
     private final boolean isOn;
+    private volatile long nextLookNanos = System.nanoTime();
 
     private PostgresEviction(String resource, TagBudget budget, boolean isOn) {
         this.tag = PostgresTag.ofResource(resource);
@@ -59,9 +63,9 @@ final class PostgresEviction {
             return table.write(update.apply(Sql.of("true")));
         }
         if (claim.marking() == Claim.Marking.FIRST) {
-            return table.write(update.apply(tag.take(term).plus(" IS NOT NULL")));
+            return table.write(update.apply(tag.take(term)));
         }
-        List<Long> transactions = update.apply(affordableTag(term).plus(" IS NOT NULL"))
+        List<Long> transactions = update.apply(affordableTag(term))
                 .plus(" RETURNING txid_current()")
                 .rows(table.connection(), table.timeout(), row -> row.getLong(1));
         transactions.forEach(transaction -> budget.count(transaction, table.resource(), term));
@@ -82,7 +86,6 @@ final class PostgresEviction {
                 .plus(PostgresTag.ofBatch(term).isNobodyElses(term))
                 .plus("); ROLLBACK TO SAVEPOINT mandate_look; RELEASE SAVEPOINT mandate_look; SELECT 0, ")
                 .plus(affordableTag(term))
-                .plus(" IS NULL")
                 .rowsOfAll(table.connection(), row -> new Sighting(row.getLong(1), row.getBoolean(2)))
                 .get(0);
         budget.count(sighting.transaction(), table.resource(), term);
@@ -90,7 +93,8 @@ final class PostgresEviction {
     }
 
     /** Tags the transaction, and returns the predecessors that remain after the grace. */
-    List<Tagged> awaitPredecessors(FenceTable table, Term term) throws SQLException {
+    List<Tagged> awaitPredecessors(FenceTable table, Claim claim) throws SQLException {
+        Term term = claim.term();
         if (!isOn) {
             return List.of();
         }
@@ -98,6 +102,9 @@ final class PostgresEviction {
                 Sql.of("SELECT txid_current(), ").plus(affordableTag(term)).number(table.connection()),
                 table.resource(),
                 term);
+        if (!claim.takes() && !isLookDue()) {
+            return List.of();
+        }
         List<Tagged> stale = predecessors(table, term);
         long endNanos = System.nanoTime() + Eviction.GRACE.toNanos();
         while (!stale.isEmpty() && System.nanoTime() - endNanos < 0) {
@@ -123,6 +130,19 @@ final class PostgresEviction {
             term.requireValid(Duration.ZERO);
             end(table, term, predecessor);
         }
+    }
+
+    /**
+     * A row that is the term's already is nearly always held by another writer of the term, and a look reads all locks
+     * of the server. The rare exception is a writer that was refused after its wait, and has frozen since.
+     */
+    private boolean isLookDue() {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - nextLookNanos < 0) {
+            return false;
+        }
+        nextLookNanos = nowNanos + LOOK_INTERVAL.toNanos();
+        return true;
     }
 
     private Sql affordableTag(Term term) {

@@ -34,7 +34,7 @@ final class PostgresLock implements FenceLock {
         if (writeIfFree(table, claim, table.taking(judged), FenceTable.admitsAs(found, claim.term()))) {
             return judged;
         }
-        eviction.end(table, claim.term(), eviction.awaitPredecessors(table, claim.term()));
+        eviction.end(table, claim.term(), eviction.awaitPredecessors(table, judged));
         String timeoutBefore = limitWaits(table, table.timeout());
         FenceRow locked = table.read(" FOR NO KEY UPDATE");
         setLockTimeout(table, timeoutBefore);
@@ -65,7 +65,7 @@ final class PostgresLock implements FenceLock {
         if (!eviction.tagAndFindOthers(table, claim.term())) {
             return table.take(claim);
         }
-        List<PostgresEviction.Tagged> stale = eviction.awaitPredecessors(table, claim.term());
+        List<PostgresEviction.Tagged> stale = eviction.awaitPredecessors(table, claim);
         if (stale.stream().anyMatch(PostgresEviction.Tagged::isOfBatch)) {
             // A batch does not tell its resources, and is ended only if it is in the way.
             Savepoint before = table.connection().setSavepoint();

@@ -31,12 +31,14 @@ record PostgresTag(long highKey, long lowKey, long originKey) {
     }
 
     /**
-     * An SQL expression. It only tries, so that an application's own lock with one of the keys cannot block a write.
+     * An SQL condition that is always true. It only tries, so that an application's own lock with one of the keys
+     * cannot block a write. It uses every result, because a planner may skip the calls within {@code ARRAY[…] IS NOT
+     * NULL}.
      */
     Sql take(Term term) {
         String lock = "pg_try_advisory_xact_lock_shared(?)";
         return Sql.of(
-                "ARRAY[" + String.join(", ", lock, lock, lock, lock) + "]",
+                "cardinality(ARRAY[" + String.join(", ", lock, lock, lock, lock) + "]) > 0",
                 high(term),
                 (lowKey << 32) | (term.token() & HALF),
                 (originKey << 32) | (electionOf(term) << COUNTER_BITS) | Eviction.counterOf(term),

@@ -2,11 +2,14 @@ package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.sql.GuardLog;
+import io.mandate.election.internal.sql.Recent;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.spi.retry.LogText;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,6 +30,10 @@ import org.slf4j.Logger;
  *
  * <p>Keyed locks note nothing, so that their resources expire whole. Their snapshots must have a write of the term
  * itself then. Stamps repeat after 32,767 writes of a process, so an older copy of the same term passes by that chance.
+ *
+ * <p>A snapshot may lack writes of the same term, but only if the caller has begun it. Reading the copy begins one in a
+ * transaction that has only written so far. So a check that finds a current copy leaves a savepoint, and the later
+ * checks of that transaction accept only current copies.
  */
 final class SnapshotCheck {
     private static final Logger LOG = GuardLog.of("SnapshotCheck");
@@ -34,7 +41,11 @@ final class SnapshotCheck {
     /** What a snapshot without the row has, and what the row is before its first term. */
     private static final FenceRow NONE = new FenceRow("", 0, 0);
 
+    private static final String CHECKED = "mandate_checked";
+    private static final int NO_SUCH_SAVEPOINT = 1305;
+
     private static final AtomicBoolean WARNED = new AtomicBoolean();
+    private static final Recent<String, AtomicBoolean> WARNED_BY_URL = new Recent<>(256);
 
     private SnapshotCheck() {}
 
@@ -49,6 +60,7 @@ final class SnapshotCheck {
         }
         FenceRow copy = Objects.requireNonNullElse(table.read(""), NONE);
         if (copy.equals(current)) {
+            execute(table, "SAVEPOINT " + CHECKED);
             return;
         }
         if (!current.isOf(term) || !(copy.isOf(term) || wasHandedOver(table, term, copy))) {
@@ -58,11 +70,33 @@ final class SnapshotCheck {
                             + " fences before the first read, or use READ COMMITTED",
                     SqlFailures.SERIALIZATION_FAILURE);
         }
+        if (mayHaveBegunSnapshot(table)) {
+            throw new SQLTransactionRollbackException(
+                    "another transaction has written to " + table.resource() + " since an earlier fence of this one,"
+                            + " whose snapshot does not show that: run the transaction again; to avoid this, pass"
+                            + " the fences in one order, with the shared resource first, or use READ COMMITTED",
+                    SqlFailures.SERIALIZATION_FAILURE);
+        }
         if (WARNED.compareAndSet(false, true)) {
             LOG.warn(
                     "snapshot-older-than-fence resource=\"{}\" cause=\"another transaction of this term has written"
                             + " since the snapshot, which does not show that\" remedy=\"if they share data, use READ"
                             + " COMMITTED, or pass this fence first in the transaction\"",
+                    LogText.escaped(table.resource()));
+        }
+    }
+
+    /** At REPEATABLE READ, H2 takes a snapshot of each table at its first use, so the fence's row shows nothing. */
+    static void warnIfPerTable(FenceTable table) throws SQLException {
+        if (table.connection().getTransactionIsolation() != Connection.TRANSACTION_REPEATABLE_READ) {
+            return;
+        }
+        String url = table.connection().getMetaData().getURL();
+        if (WARNED_BY_URL.computeIfAbsent(url, first -> new AtomicBoolean()).compareAndSet(false, true)) {
+            LOG.warn(
+                    "snapshot-not-checked resource=\"{}\" cause=\"at REPEATABLE READ, H2 hides that a table was read"
+                            + " before the fence, and lacks an earlier term's writes\" remedy=\"use READ COMMITTED or"
+                            + " SERIALIZABLE, or pass the fence before the first read\"",
                     LogText.escaped(table.resource()));
         }
     }
@@ -77,6 +111,25 @@ final class SnapshotCheck {
                 .plus(" VALUES (?, ?, ?, ?)", name(table), note.election(), note.token(), note.version())
                 .plus(" ON DUPLICATE KEY UPDATE election = ?, token = ?,", note.election(), note.token())
                 .plus(" version = ?", note.version()));
+    }
+
+    /** A release drops all later savepoints too, but it succeeds only in a transaction that is about to fail. */
+    private static boolean mayHaveBegunSnapshot(FenceTable table) throws SQLException {
+        try {
+            execute(table, "RELEASE SAVEPOINT " + CHECKED);
+            return true;
+        } catch (SQLException failure) {
+            if (failure.getErrorCode() == NO_SUCH_SAVEPOINT) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    private static void execute(FenceTable table, String sql) throws SQLException {
+        try (Statement statement = table.connection().createStatement()) {
+            statement.execute(sql);
+        }
     }
 
     private static boolean wasHandedOver(FenceTable table, Term term, FenceRow copy) throws SQLException {

@@ -23,8 +23,11 @@ final class TagBudget {
     /** More transactions than a process has open at a time. */
     private static final int TRANSACTIONS_MAX = 1_024;
 
-    /** Transactions that a statement names as having used a budget up; one that is forgotten is named again. */
-    private static final int NAMED_MAX = 16;
+    /**
+     * Transactions that a statement names as having used a budget up: more than PostgreSQL's default of connections.
+     * One that is forgotten takes another tag, and is named again.
+     */
+    private static final int NAMED_MAX = 128;
 
     private record Tags(Set<String> resources, Set<String> batches) {}
 
@@ -32,7 +35,7 @@ final class TagBudget {
     private final Set<Long> withAllResources = new LinkedHashSet<>();
     private final Set<Long> withAllBatches = new LinkedHashSet<>();
 
-    /** An SQL expression that takes the tag that the transaction can still afford. */
+    /** An SQL condition that is always true, and takes the tag that the transaction can still afford. */
     synchronized Sql take(PostgresTag resource, PostgresTag batch, Term term) {
         if (withAllResources.isEmpty()) {
             return resource.take(term);
@@ -41,7 +44,7 @@ final class TagBudget {
                 .plus(resource.take(term))
                 .plus(" WHEN txid_current() <> ALL (?::text::bigint[]) THEN ", array(withAllBatches))
                 .plus(batch.take(term))
-                .plus(" ELSE ARRAY[false] END");
+                .plus(" ELSE true END");
     }
 
     /** Notes that a transaction has evaluated {@link #take}. */

@@ -9,8 +9,8 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the guard asks of a driver beyond JDBC. Each method returns null with another driver, with a version that
- * lacks the method, or with a connection that cannot be unwrapped; its caller then takes the cautious way.
+ * All that the guard asks of a driver beyond JDBC. Each public method returns null with another driver, with a version
+ * that lacks the method, or with a connection that cannot be unwrapped; its caller then takes the cautious way.
  */
 public final class DriverInternals {
     /** The constant {@code QueryExecutor.QUERY_EXECUTE_AS_SIMPLE} of PostgreSQL's driver. */
@@ -49,6 +49,15 @@ public final class DriverInternals {
             return null;
         } catch (ReflectiveOperationException otherVersion) {
             return null;
+        }
+    }
+
+    /** Returns the connection within a pool's wrapper, or the given one if that cannot be unwrapped. */
+    static Connection innermost(Connection connection) throws SQLException {
+        try {
+            return connection.isWrapperFor(Connection.class) ? connection.unwrap(Connection.class) : connection;
+        } catch (SQLFeatureNotSupportedException opaque) {
+            return connection;
         }
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.spi.TermText;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -201,6 +202,68 @@ class GuardNeighboursTest {
 
             assertThatThrownBy(batch::commit).isInstanceOf(SQLException.class);
         }
+    }
+
+    @Test
+    void manyBatchesAtOnceTakeFewLocksEach() throws SQLException {
+        assumeTrue(database.isPostgres);
+        List<Connection> batches = new ArrayList<>();
+        while (batches.size() < 20) {
+            batches.add(database.begin(TRANSACTION_READ_COMMITTED));
+        }
+
+        for (int order = 0; order < 16 * batches.size(); order++) {
+            database.fence(batches.get(order % batches.size()), "order-" + order, 1);
+        }
+
+        String most = "SELECT max(count) FROM (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid IN"
+                + " (SELECT pid FROM pg_locks WHERE relation = 'mandate_fence'::regclass) GROUP BY pid) locks";
+        assertThat(Integer.parseInt(Server.text(database.url, most))).isBetween(4, 48);
+    }
+
+    @Test
+    void writersOfOneTermDoNotReadAllLocksForEachWait() throws Exception {
+        assumeTrue(database.isPostgres && !database.usesFunctions);
+        database.withdraw("job", 1);
+        JdbcGuard guard = database.guard("job").build();
+        Connection holder = database.begin(TRANSACTION_READ_COMMITTED);
+        guard.fence(database.term(1), holder);
+        List<String> looks = new ArrayList<>();
+        Connection waiter = Fake.before(database.begin(TRANSACTION_READ_COMMITTED), (method, sql) -> {
+            if (sql.endsWith(" FOR NO KEY UPDATE")) {
+                holder.commit();
+            }
+            return !sql.contains("pg_locks") || looks.add(sql);
+        });
+
+        for (int wait = 0; wait < 30; wait++) {
+            guard.fence(database.term(1), waiter);
+            waiter.commit();
+            guard.fence(database.term(1), holder);
+        }
+
+        assertThat(looks.size()).isBetween(1, 29);
+    }
+
+    @Test
+    void fewOperationsPayForAPurge() throws SQLException {
+        assumeTrue(database.isPostgres && !database.usesFunctions);
+        Connection connection = database.begin(TRANSACTION_READ_COMMITTED);
+        record(connection, "job", "first");
+        Server.execute(
+                database.url,
+                "INSERT INTO mandate_operation SELECT resource, 'old-' || i, i, token, recorded_millis, ''"
+                        + " FROM mandate_operation, generate_series(2, 100000) i");
+        List<String> purges = new ArrayList<>();
+        Connection watched = Fake.before(connection, (method, sql) -> !sql.startsWith("DELETE") || purges.add(sql));
+
+        for (int operation = 0; operation < 200; operation++) {
+            record(watched, "job", "next-" + operation);
+        }
+
+        assertThat(purges).hasSize(2);
+        assertThat(Server.text(database.url, "SELECT count(*) FROM mandate_operation"))
+                .isEqualTo("100000");
     }
 
     @Test

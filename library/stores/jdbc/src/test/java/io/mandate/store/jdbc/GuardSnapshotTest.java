@@ -89,7 +89,7 @@ class GuardSnapshotTest {
 
     @Test
     void mariaDbsOwnRefusalOfAnOldSnapshotIsAConflict() throws SQLException {
-        assumeTrue(database.server == Server.MARIADB && !database.usesFunctions);
+        assumeTrue(database.server == Server.MARIADB);
         Connection old = database.begin();
         Queries.execute(old, "SET innodb_snapshot_isolation = ON");
         database.balance(old);
@@ -146,6 +146,46 @@ class GuardSnapshotTest {
         database.fence(transfer, "from", 2);
         database.withdraw("to", 1);
         database.fence(transfer, "to", 2);
+
+        assertThat(database.balance(transfer)).isEqualTo(70);
+    }
+
+    @Test
+    void aSnapshotThatAFenceHasBegunHidesNoWriteOfTheTerm() throws SQLException {
+        onlyInnoDb();
+        Server.execute(database.url, "CREATE TABLE audit (id INT PRIMARY KEY)");
+        database.withdraw("from", 1);
+        database.withdraw("to", 1);
+        Connection transfer = database.begin();
+        Queries.execute(transfer, "INSERT INTO audit VALUES (1)");
+        database.fence(transfer, "from", 1);
+        database.withdraw("to", 1);
+
+        assertConflict(transfer, "to", 1);
+
+        database.balance(transfer);
+        database.withdraw("to", 1);
+        database.fence(transfer, "to", 1);
+        transfer.commit();
+    }
+
+    @Test
+    void theCallersSavepointsSurviveTheChecks() throws SQLException {
+        onlyInnoDb();
+        database.withdraw("from", 1);
+        database.withdraw("to", 1);
+        Connection transfer = database.reading();
+        database.withdraw("from", 1);
+        Queries.execute(transfer, "SAVEPOINT first");
+        database.fence(transfer, "from", 1);
+        database.fence(transfer, "to", 1);
+        Queries.execute(transfer, "SAVEPOINT second");
+        database.fence(transfer, "to", 1);
+        Queries.execute(transfer, "UPDATE account SET balance = 0");
+
+        Queries.execute(transfer, "ROLLBACK TO SAVEPOINT second");
+        Queries.execute(transfer, "ROLLBACK TO SAVEPOINT first");
+        transfer.commit();
 
         assertThat(database.balance(transfer)).isEqualTo(70);
     }

@@ -4,12 +4,19 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
+import io.mandate.election.Term;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.guard.jdbc.JdbcRow;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.fixtures.MySqlProcess;
 import io.mandate.fixtures.Unpacked;
+import io.mandate.testkit.internal.StoppedTerm;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -134,6 +141,31 @@ class MariaDbReplicaTest {
 
             assertThat(Answers.get(guest.read("keys/1")).content()).isEqualTo("leader");
         }
+    }
+
+    /** The replica runs each statement again, under its own {@code read_only}. */
+    @Test
+    void theReplicaHasEveryGuardedWrite() throws Exception {
+        Server.execute(
+                primary,
+                "CREATE TABLE job (id INT PRIMARY KEY, runs INT, fence BIGINT, version BIGINT)",
+                "INSERT INTO job VALUES (1, 0, 0, 0)");
+        Term term = StoppedTerm.of("jobs", "candidate", 7, new TermOrigin(7, TermOrigin.writer(1, 7), 1, List.of()));
+        JdbcGuard guard = JdbcGuard.on(Server.at(primary)).resource("jobs").build();
+        guard.createTables();
+        JdbcRow row = JdbcRow.of("job").token("fence").version("version").key("id", 1);
+        for (int run = 1; run <= 3; run++) {
+            Map<String, Integer> values = Map.of("runs", run);
+            guard.once(term, "run-" + run, connection -> String.valueOf(row.update(term, connection, values)));
+        }
+        String position = Server.text(primary, "SELECT @@gtid_binlog_pos");
+        eventually(
+                "the replica has applied its relay log",
+                () -> Server.text(replica, "SELECT @@gtid_slave_pos").equals(position));
+
+        String contents = "SELECT CONCAT_WS(' ', (SELECT CONCAT(runs, '/', fence) FROM job), COUNT(*),"
+                + " (SELECT GROUP_CONCAT(version ORDER BY resource) FROM mandate_fence)) FROM mandate_operation";
+        assertThat(Server.text(replica, contents)).startsWith("3/7 3 ").isEqualTo(Server.text(primary, contents));
     }
 
     @Test
