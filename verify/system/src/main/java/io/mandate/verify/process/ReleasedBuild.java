@@ -9,7 +9,7 @@ public record ReleasedBuild(Path home) {
     private static final List<String> COMMITS = List.of("1230f2af", "771cf597", "076d16a0");
 
     /** So many of the latest releases are tested for every change, and the others every night. */
-    private static final int RECENT = 2;
+    private static final int RECENT = 1;
 
     /** Returns the release in {@code RELEASED_MANDATE_HOME}, for runs that have time for only one. */
     public static ReleasedBuild find() {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same faults raise the same of etcd's alerts on three members of etcd and of Mandate. */
-@Tag("servers")
+@Tag("long")
 @Timeout(300)
 class EtcdAlertsTest {
     /** Scrapes without a pause would take the CPU time of the servers. */

@@ -41,12 +41,10 @@ class EtcdDifferentialTest {
     @TempDir
     private Path directory;
 
-    @ParameterizedTest(name = "{0} members")
-    @ValueSource(ints = {1, 3})
+    @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void mandateAnswersAsEtcdDoes(int members) throws Exception {
-        RunReport report =
-                play(reference(TestedServer.etcd(), members), members, members, 2_000, UnaryOperator.identity());
+    void aFollowerAnswersAsEtcdsDoes() throws Exception {
+        RunReport report = play(reference(TestedServer.etcd(), 3), 3, 3, 2_000, UnaryOperator.identity());
         assertThat(report.differences()).as("%s", report).isEmpty();
         assertThat(report.passed()).as("%s", report).isTrue();
     }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes with a guarded job of every second change their store by rolling deployments. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("slow")
+@Tag("long")
 class JobThroughMovesTest {
     private static final int INSTANCES = 3;
 

@@ -109,6 +109,7 @@ class DisasterTest {
     }
 
     @Test
+    @Tag("long")
     void aScheduledSnapshotBringsEverythingBackWithLargerTokensHoweverOftenItIsRestored() throws Exception {
         Path backups = directory.resolve("backups");
         try (ProcessCluster cluster = ProcessCluster.of(

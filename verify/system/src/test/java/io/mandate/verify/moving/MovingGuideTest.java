@@ -95,6 +95,7 @@ class MovingGuideTest {
     }
 
     @Test
+    @Tag("long")
     void everyStepNamesAHeapThatHoldsTheDataAndAFifthMore() throws IOException {
         List<String> steps = steps();
         String heap = "MANDATE_JAVA_OPTS=-Xmx179m";
