@@ -25,6 +25,9 @@ public final class WriteCost {
     private static final List<String> KINDS = List.of("update", "once", "enter");
     private static final int BLOCK = 100;
 
+    /** Two JVMs with the same code can differ by a tenth for their whole lives, so the samples come from several. */
+    private static final int ROUNDS_PER_PAIR = 12;
+
     private record Side(String name, CandidateProcess writer) {}
 
     private final Findings findings;
@@ -39,7 +42,7 @@ public final class WriteCost {
         this.store = store;
     }
 
-    /** Each round gives one sample of each kind of write on each side, after half as many rounds of warm-up. */
+    /** Each round gives one sample of each kind of write on each side, after three times as many of warm-up. */
     public static void measure(Findings findings, int rounds, Path directory) throws Exception {
         List<ReleasedBuild> releases = ReleasedBuild.all();
         ReleasedBuild latest = releases.get(releases.size() - 1);
@@ -57,14 +60,21 @@ public final class WriteCost {
     }
 
     private void measure(String server, String url) throws Exception {
-        try (CandidateProcess released = writer(releasedClassPath(), url, "released");
-                CandidateProcess present = writer(Jvm.CLASS_PATH, url, "present")) {
+        for (int pair = 0; pair * ROUNDS_PER_PAIR < rounds; pair++) {
+            measure(server, url, pair);
+        }
+    }
+
+    private void measure(String server, String url, int pair) throws Exception {
+        try (CandidateProcess released = writer(releasedClassPath(), url, "released" + pair);
+                CandidateProcess present = writer(Jvm.CLASS_PATH, url, "present" + pair)) {
             String classes = released.await(0, line -> line.startsWith("classes "));
             if (classes.equals(present.await(0, line -> line.startsWith("classes ")))) {
                 throw new IllegalStateException("both sides have the same " + classes);
             }
             List<Side> sides = new ArrayList<>(List.of(new Side("released", released), new Side("present", present)));
-            for (int round = -rounds / 2; round < rounds; round++) {
+            int samples = Math.min(ROUNDS_PER_PAIR, rounds - pair * ROUNDS_PER_PAIR);
+            for (int round = -3 * samples; round < samples; round++) {
                 for (String kind : KINDS) {
                     for (Side side : sides) {
                         double millis = millisOfOne(side.writer, kind);
