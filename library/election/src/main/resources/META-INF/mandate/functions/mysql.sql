@@ -370,7 +370,8 @@ BEGIN
     CALL mandate_internal_read(name, term, last_token, last_version, last_writer);
   END IF;
   RELEASE SAVEPOINT mandate_probe;
-  IF is_current AND may_have_snapshot THEN
+  -- On MySQL, the look at the engine of a new fence has begun a snapshot too.
+  IF (is_current AND may_have_snapshot) OR last_token = 0 THEN
     SAVEPOINT mandate_checked;
   END IF;
   SET is_taken = last_token <> own_token OR last_writer <> own_writer;

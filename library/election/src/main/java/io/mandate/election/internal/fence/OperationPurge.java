@@ -21,7 +21,7 @@ final class OperationPurge {
      */
     private static final int ROWS_MAX = 100;
 
-    /** A purge waits until the oldest row is overdue by this part of the retention, so that few calls pay for one. */
+    /** A purge waits until the rows exceed the retention's count by this part, so that few calls pay for one. */
     private static final int SLACK = 1_000;
 
     /** Scatters consecutive numbers: 2^64 divided by the golden ratio (Knuth, TAOCP 6.4). */
@@ -54,10 +54,9 @@ final class OperationPurge {
         Expired likeFirst = Expired.of(baseOfFirst, retention.forRow(table.resource(), before.firstMillis()), before);
         Expired own = Expired.of(retention.base(), retention, before);
         long number = before.first() + Math.min(retention.count() / SLACK, ROWS_MAX - 1);
-        long millis = before.firstMillis() + retention.ageMillis() / SLACK;
-        if (likeFirst.wouldInclude(number, millis)) {
+        if (likeFirst.wouldInclude(number, before.firstMillis())) {
             delete(table, mySql, before.first(), before, likeFirst);
-        } else if (own.wouldInclude(number, millis)) {
+        } else if (own.wouldInclude(number, before.firstMillis())) {
             delete(table, mySql, somewhere(table, mySql, before), before, own);
         }
     }

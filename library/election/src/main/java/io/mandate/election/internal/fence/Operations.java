@@ -106,16 +106,19 @@ public final class Operations {
         }
     }
 
-    /** Asking for the level costs a request. The guard's own transactions all have the same, so each term asks once. */
+    /**
+     * In a caller's transaction, a plain read would also begin the snapshot, too early for a later fence. Asking for
+     * the level costs a request. The guard's own transactions all have the same, so each term asks once.
+     */
     private boolean needsBrackets(Connection connection, Passage passage) throws SQLException {
-        if (passage.mayHaveSnapshot()) {
+        if (passage.mayHaveSnapshot() || !passage.isGuardsOwn()) {
             return true;
         }
-        if (passage.isGuardsOwn() && tokenWithPlainReads == passage.term().token()) {
+        if (tokenWithPlainReads == passage.term().token()) {
             return false;
         }
         boolean readsLock = connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE;
-        if (passage.isGuardsOwn() && !readsLock) {
+        if (!readsLock) {
             tokenWithPlainReads = passage.term().token();
         }
         return readsLock;

@@ -170,6 +170,26 @@ class GuardSnapshotTest {
     }
 
     @Test
+    void neitherOnceNorANewFenceHidesAWriteOfTheTermFromALaterFence() throws SQLException {
+        onlyInnoDb();
+        database.withdraw("job", 1);
+        database.withdraw("ledger", 1);
+        for (String resource : new String[] {"job", "new"}) {
+            Connection job = database.begin();
+            database.once(job, resource, 1, "run");
+            database.withdraw("ledger", 1);
+
+            if (database.usesFunctions && database.server == Server.MYSQL && resource.equals("new")) {
+                assertConflict(job, "ledger", 1);
+            } else if (!database.usesFunctions || resource.equals("job")) {
+                database.fence(job, "ledger", 1);
+                assertThat(database.balance(job)).isEqualTo(database.balance(database.begin()));
+                job.commit();
+            }
+        }
+    }
+
+    @Test
     void theCallersSavepointsSurviveTheChecks() throws SQLException {
         onlyInnoDb();
         database.withdraw("from", 1);
