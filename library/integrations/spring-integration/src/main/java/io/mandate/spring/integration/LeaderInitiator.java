@@ -78,6 +78,7 @@ public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPu
         } catch (InterruptedException | CancellationException finished) {
             // The term is over, or the candidate must hand over.
         } finally {
+            context.revoke();
             // Endpoints wait while they stop.
             Thread.interrupted();
             try {

@@ -11,6 +11,7 @@ import org.springframework.integration.leader.Context;
 public final class TermContext implements Context {
     private final Election election;
     private final Term term;
+    private volatile boolean isRevoked;
 
     TermContext(Election election, Term term) {
         this.election = election;
@@ -23,12 +24,17 @@ public final class TermContext implements Context {
     }
 
     /**
-     * Returns whether the term is still valid. The answer can be out of date by the time you act on it, so protect
-     * writes with a guard.
+     * Returns whether the term is still valid, and the role has not been revoked. The answer can be out of date by the
+     * time you act on it, so protect writes with a guard.
      */
     @Override
     public boolean isLeader() {
-        return !term.remaining().isZero();
+        return !isRevoked && !term.remaining().isZero();
+    }
+
+    /** In a hand-over, the term stays valid until the endpoints have stopped, so that their last writes pass. */
+    void revoke() {
+        isRevoked = true;
     }
 
     /**
