@@ -87,6 +87,22 @@ class TransactionalGuardTest {
     }
 
     @Test
+    void aCallWithoutATransactionOfTheDataSourceIsToldWhy() {
+        TransactionTemplate other = new TransactionTemplate(
+                new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID())));
+        other.setName("Reports.write");
+        TransactionTemplate supports = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+        supports.setName("Invoices.list");
+        supports.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
+
+        assertThatThrownBy(() -> guard.fence(lock.term())).hasMessageContainingAll("@Transactional", "its own bean");
+        assertThatThrownBy(() -> other.executeWithoutResult(status -> guard.fence(lock.term())))
+                .hasMessageContainingAll("Reports.write", "name its manager");
+        assertThatThrownBy(() -> supports.executeWithoutResult(status -> guard.fence(lock.term())))
+                .hasMessageContainingAll("Invoices.list", "REQUIRED");
+    }
+
+    @Test
     void anOperationIsRecordedWithTheCallersCommitAndNotWithout() {
         TransactionTemplate template = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
         template.executeWithoutResult(transaction -> {

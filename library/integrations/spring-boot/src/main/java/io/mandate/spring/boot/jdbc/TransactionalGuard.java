@@ -84,9 +84,23 @@ public final class TransactionalGuard {
     private <T> T inTransaction(ConnectionCallback<T> step) {
         if (!TransactionSynchronizationManager.hasResource(dataSource)) {
             throw new IllegalTransactionStateException(
-                    "a guard protects only a transaction of its data source, and there is none: use"
-                            + " @Transactional or a TransactionTemplate");
+                    "a guard protects only a transaction of its data source, and " + whyThereIsNone());
         }
         return Objects.requireNonNull(callers.execute(transaction -> jdbc.execute(step)));
+    }
+
+    private static String whyThereIsNone() {
+        String name = TransactionSynchronizationManager.getCurrentTransactionName();
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            return "the transaction" + (name == null ? "" : " of " + name) + " has no connection of that data source:"
+                    + " name its manager in @Transactional, or make a TransactionalGuard for the data source of this"
+                    + " transaction. A JpaTransactionManager needs the data source, and a JpaDialect that shares its"
+                    + " connection";
+        }
+        if (name != null) {
+            return "the propagation of " + name + " has begun none: use REQUIRED or REQUIRES_NEW";
+        }
+        return "there is none: use @Transactional or a TransactionTemplate. The annotation has no effect on a call"
+                + " from within its own bean, on a private or final method, or on work in another thread";
     }
 }
