@@ -52,6 +52,7 @@
     <module>library/integrations/spring-boot</module>
     <module>library/integrations/spring-boot-test</module>
     <module>library/integrations/spring-boot-4</module>
+    <module>library/integrations/spring-boot-oldest</module>
     <module>cli/demo</module>
     <module>cli</module>
     <module>deploy</module>
@@ -113,6 +114,8 @@
     <kafka.version>4.4.0</kafka.version>
     <shedlock.version>7.10.1</shedlock.version>
     <!-- The Spring modules are compiled with the older line and tested with both, each with the Logback it brings. -->
+    <spring-boot-oldest.version>3.0.13</spring-boot-oldest.version>
+    <spring-boot-oldest.logback.version>1.4.11</spring-boot-oldest.logback.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-3.logback.version>1.5.34</spring-boot-3.logback.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>

@@ -1,24 +1,43 @@
 package io.mandate.election.internal;
 
-/** The system property that gives a program the behaviour of release 0.0.2, where that of 0.0.3 excludes it. */
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The system property that gives a program the behaviour of earlier releases, where the release after each excludes it.
+ * It lists releases, and none implies another: a program that names 0.0.2 may rely on what 0.0.4 has changed.
+ */
 public final class Compatibility {
     private static final String PROPERTY = "mandate.behave-like";
-    private static final String EARLIER = "0.0.2";
-    private static final String ITS_COMMIT = "1230f2af";
+
+    /** Each release by its number and by its commit. */
+    private static final Map<String, String> RELEASES =
+            Map.of("0.0.2", "0.0.2", "1230f2af", "0.0.2", "0.0.3", "0.0.3", "771cf597", "0.0.3");
 
     private Compatibility() {}
 
-    /**
-     * Returns whether the property names release 0.0.2, or its commit.
-     *
-     * @throws IllegalArgumentException if it has another value
-     */
+    /** Returns whether the property names release 0.0.2. */
     public static boolean isEarlier() {
+        return names("0.0.2");
+    }
+
+    /**
+     * Returns whether the property names a release.
+     *
+     * @throws IllegalArgumentException if it names one that is unknown
+     */
+    public static boolean names(String release) {
         String value = System.getProperty(PROPERTY, "");
-        if (!value.isEmpty() && !value.equals(EARLIER) && !value.equals(ITS_COMMIT)) {
-            throw new IllegalArgumentException("the system property " + PROPERTY + " is '" + value + "': set it to "
-                    + EARLIER + ", or leave it out");
+        Set<String> named = new HashSet<>();
+        for (String name : value.isEmpty() ? new String[0] : value.split(",", -1)) {
+            String known = RELEASES.get(name.strip());
+            if (known == null) {
+                throw new IllegalArgumentException("the system property " + PROPERTY + " is '" + value
+                        + "': set it to 0.0.2, to 0.0.3, or to both with a comma, or leave it out");
+            }
+            named.add(known);
         }
-        return !value.isEmpty();
+        return named.contains(release);
     }
 }

@@ -37,6 +37,15 @@ public final class Frameworks {
     }
 
     /**
+     * Returns whether the system property {@code mandate.behave-like} names a release, such as {@code 0.0.3}.
+     *
+     * @throws IllegalArgumentException if the property names an unknown release
+     */
+    public static boolean behavesLike(String release) {
+        return Compatibility.names(release);
+    }
+
+    /**
      * Returns the executor that the elections of a runtime use by default. Wrap this executor to run their work in a
      * framework's context, such as a class loader. Each running task has its own thread, so no task is queued or
      * rejected. Closing the runtime ends the threads.

@@ -71,6 +71,10 @@ final class AnnotationTexts {
             } catch (IllegalArgumentException neither) {
                 throw new IllegalArgumentException(
                         attribute + " '" + value + "' is no duration: write it as 30s, 1h30m or PT90M", neither);
+            } catch (NoClassDefFoundError olderSpring) {
+                throw new IllegalArgumentException(
+                        attribute + " '" + value + "' is no duration before Spring Boot 3.4: write it as 30s or PT90M",
+                        notOfBoot);
             }
         }
     }

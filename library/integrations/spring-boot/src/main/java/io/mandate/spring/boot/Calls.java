@@ -23,8 +23,7 @@ import org.springframework.util.ClassUtils;
  * transactions that it has worked in.
  */
 final class Calls {
-    static final String TRANSACTION_MANAGER = "org.springframework.transaction.TransactionManager";
-    static final boolean TRANSACTIONS = isPresent(TRANSACTION_MANAGER);
+    static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
 
     private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
     private static final boolean COROUTINES =
@@ -34,9 +33,11 @@ final class Calls {
             "org.reactivestreams.Publisher", "java.util.concurrent.Flow$Publisher", "kotlinx.coroutines.flow.Flow");
 
     private final ListableBeanFactory beans;
+    private final boolean releasesAtReturn;
 
-    Calls(ListableBeanFactory beans) {
+    Calls(ListableBeanFactory beans, boolean releasesAtReturn) {
         this.beans = beans;
+        this.releasesAtReturn = releasesAtReturn;
     }
 
     private static boolean isPresent(String type) {
@@ -83,7 +84,8 @@ final class Calls {
 
     /** The transactions of a caller, as the called method will find them. */
     CallerTransactions within(MethodInvocation call, CallerTransactions transactions) {
-        return !transactions.active().isEmpty() && DeclaredTransactions.suspendsCaller(call, beans)
+        return !transactions.active().isEmpty()
+                        && (releasesAtReturn || DeclaredTransactions.suspendsCaller(call, beans))
                 ? transactions.suspended()
                 : transactions;
     }

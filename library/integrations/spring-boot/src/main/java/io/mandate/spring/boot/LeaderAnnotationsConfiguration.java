@@ -14,6 +14,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
@@ -30,21 +31,28 @@ public class LeaderAnnotationsConfiguration {
     LeaderOnlyAdvisor leaderOnlyAdvisor(
             ObjectProvider<ApplicationCandidates> candidates,
             ObjectProvider<MethodProperties> properties,
-            ConfigurableListableBeanFactory beans) {
-        return new LeaderOnlyAdvisor(candidates, properties, new AnnotationTexts(beans), new Calls(beans));
+            ConfigurableListableBeanFactory beans,
+            Environment environment) {
+        return new LeaderOnlyAdvisor(
+                candidates,
+                properties,
+                new AnnotationTexts(beans),
+                new Calls(beans, BehaveLike.releasesAtReturn(environment)));
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    WithLockAdvisor withLockAdvisor(ObjectProvider<Elections> elections, ConfigurableListableBeanFactory beans) {
-        return new WithLockAdvisor(elections, new AnnotationTexts(beans), new Calls(beans));
+    WithLockAdvisor withLockAdvisor(
+            ObjectProvider<Elections> elections, ConfigurableListableBeanFactory beans, Environment environment) {
+        return new WithLockAdvisor(
+                elections, new AnnotationTexts(beans), new Calls(beans, BehaveLike.releasesAtReturn(environment)));
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    @ConditionalOnClass(name = Calls.TRANSACTION_MANAGER)
+    @ConditionalOnClass(name = ManagerListeners.LISTENER)
     static BeanPostProcessor mandateThreadTransactions() {
-        return new ThreadTransactions();
+        return new ManagerListeners();
     }
 
     @Bean

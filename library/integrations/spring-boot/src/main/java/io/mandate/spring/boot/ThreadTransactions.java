@@ -3,14 +3,9 @@ package io.mandate.spring.boot;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.TransactionExecutionListener;
-import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -18,25 +13,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Follows the transactions of each thread. A class of its own, because Spring's transactions are optional.
  *
  * <p>Spring's synchronization shows only the innermost transaction, and none of a manager that has turned it off, as
- * those of Kafka and JMS have. So this post-processor listens to each manager that is a bean. The transactions of other
- * managers, and those that a container has begun, are found by their synchronization.
+ * those of Kafka and JMS have. So {@link ManagerListeners} report those of each manager that is a bean. The
+ * transactions of other managers, and those that a container has begun, are found by their synchronization.
  */
-final class ThreadTransactions implements BeanPostProcessor {
+final class ThreadTransactions {
     /** The outermost first; null if there is none. */
     private static final ThreadLocal<@Nullable List<Open>> OPEN = new ThreadLocal<>();
 
     private static final Object UNKNOWN_MANAGER = new Object();
-
-    @Override
-    public Object postProcessBeforeInitialization(Object bean, String name) {
-        if (bean instanceof AbstractPlatformTransactionManager manager) {
-            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            listeners.removeIf(Listener.class::isInstance);
-            listeners.add(new Listener());
-            manager.setTransactionExecutionListeners(listeners);
-        }
-        return bean;
-    }
 
     static CallerTransactions current() {
         boolean isActual = TransactionSynchronizationManager.isActualTransactionActive();
@@ -61,7 +45,7 @@ final class ThreadTransactions implements BeanPostProcessor {
     }
 
     /** Forgets those that have completed, which JTA may have done on another thread. */
-    private static List<Open> open() {
+    static List<Open> open() {
         List<Open> open = OPEN.get();
         if (open != null) {
             open.removeIf(each -> each.admissions.isCompleted());
@@ -73,7 +57,7 @@ final class ThreadTransactions implements BeanPostProcessor {
         return open;
     }
 
-    private static void begin(Open transaction) {
+    static void begin(Open transaction) {
         if (transaction.synchronizes) {
             TransactionSynchronizationManager.registerSynchronization(transaction);
         }
@@ -83,7 +67,7 @@ final class ThreadTransactions implements BeanPostProcessor {
     }
 
     /** One transaction; a savepoint is none. */
-    private static final class Open implements TransactionSynchronization {
+    static final class Open implements TransactionSynchronization {
         final KeptAdmissions admissions = new KeptAdmissions();
         final Object manager;
         final @Nullable TransactionExecution execution;
@@ -118,43 +102,6 @@ final class ThreadTransactions implements BeanPostProcessor {
         public void afterCompletion(int status) {
             admissions.complete().join();
             open();
-        }
-    }
-
-    /** Listens to one manager, and stands for it. */
-    private static final class Listener implements TransactionExecutionListener {
-        @Override
-        public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
-            if (failure == null && execution.isNewTransaction()) {
-                begin(new Open(
-                        this,
-                        execution,
-                        execution instanceof DefaultTransactionStatus status && status.isNewSynchronization()));
-            }
-        }
-
-        /** Comes after all synchronizations, which may have made further calls. */
-        @Override
-        public void beforeCommit(TransactionExecution execution) {
-            find(execution).ifPresent(open -> open.beforeCommit(execution.isReadOnly()));
-        }
-
-        @Override
-        public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
-            end(execution);
-        }
-
-        @Override
-        public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
-            end(execution);
-        }
-
-        private static void end(TransactionExecution execution) {
-            find(execution).ifPresent(open -> open.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN));
-        }
-
-        private static Optional<Open> find(TransactionExecution execution) {
-            return open().stream().filter(each -> each.execution == execution).findFirst();
         }
     }
 }

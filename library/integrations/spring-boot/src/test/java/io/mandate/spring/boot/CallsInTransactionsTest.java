@@ -184,6 +184,27 @@ class CallsInTransactionsTest {
     }
 
     @Test
+    void likeRelease003ALockEndsWithItsMethod() {
+        ApplicationContext earlier =
+                instances.start("mandate.behave-like=0.0.3", Database.class, Transactions.class, Accounts.class);
+
+        in(earlier.getBean(JdbcTransactionManager.class), PROPAGATION_REQUIRED, () -> {
+            terms.add(earlier.getBean(Accounts.class).withdraw(1));
+            terms.add(earlier.getBean(Accounts.class).reactive(2).block());
+            eventually(
+                    "the locks are free",
+                    () -> terms.stream().allMatch(term -> term.remaining().isZero()));
+        });
+    }
+
+    @Test
+    void aReleaseThatOnlyASystemPropertyCanNameStopsTheStart() {
+        assertThatThrownBy(() -> instances.start("mandate.behave-like=0.0.2", Accounts.class))
+                .rootCause()
+                .hasMessageContainingAll("mandate.behave-like", "'0.0.2'", "system properties");
+    }
+
+    @Test
     void aLockOutlastsASavepoint() {
         inTransaction(() -> {
             in(manager, PROPAGATION_NESTED, () -> terms.add(accounts.withdraw(1)));

@@ -10,6 +10,8 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * The endpoint and the health contributor. Boot 4 has moved the types of health, so there is a contributor for each
@@ -22,8 +24,18 @@ class ActuatorConfiguration {
     static class Endpoints {
         @Bean
         @ConditionalOnAvailableEndpoint
-        MandateEndpoint mandateEndpoint(LeaseStore store, ApplicationCandidates candidates) {
-            return new MandateEndpoint(store, candidates);
+        MandateEndpoint mandateEndpoint(LeaseStore store, ApplicationCandidates candidates, Environment environment) {
+            boolean bootLimitsAccess = ClassUtils.isPresent(
+                    "org.springframework.boot.actuate.endpoint.Access", Endpoints.class.getClassLoader());
+            return new MandateEndpoint(store, candidates, !bootLimitsAccess && !allowsActions(environment));
+        }
+
+        /** Spring Boot before 3.4 knows none of these properties, and offers every operation of an exposed endpoint. */
+        private static boolean allowsActions(Environment environment) {
+            String all = "unrestricted";
+            String byDefault = environment.getProperty("management.endpoints.access.default", "read-only");
+            return all.equalsIgnoreCase(environment.getProperty("management.endpoint.mandate.access", byDefault))
+                    && all.equalsIgnoreCase(environment.getProperty("management.endpoints.access.max-permitted", all));
         }
     }
 

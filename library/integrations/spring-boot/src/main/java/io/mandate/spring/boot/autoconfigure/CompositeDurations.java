@@ -12,7 +12,7 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
  * Reads {@code 1h30m} in the properties {@code mandate.*}, as the annotations do. A converter would also change the
- * application's own properties.
+ * application's own properties. Spring has the parser since Spring Boot 3.4; before, Boot's own failure stands.
  */
 final class CompositeDurations extends AbstractBindHandler {
     private static final ConfigurationPropertyName OURS = ConfigurationPropertyName.of("mandate");
@@ -32,7 +32,7 @@ final class CompositeDurations extends AbstractBindHandler {
                     Duration read = DurationFormatterUtils.parse(text, DurationFormat.Style.COMPOSITE);
                     return onSuccess(name, target, context, read);
                 }
-            } catch (IllegalArgumentException neither) {
+            } catch (IllegalArgumentException | NoClassDefFoundError neither) {
                 error.addSuppressed(neither);
             }
         }

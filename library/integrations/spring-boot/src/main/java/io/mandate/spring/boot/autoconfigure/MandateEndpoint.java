@@ -33,8 +33,10 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 public final class MandateEndpoint {
     private final LeaseStore store;
     private final ApplicationCandidates candidates;
+    private final boolean refusesActions;
 
-    MandateEndpoint(LeaseStore store, ApplicationCandidates candidates) {
+    MandateEndpoint(LeaseStore store, ApplicationCandidates candidates, boolean refusesActions) {
+        this.refusesActions = refusesActions;
         this.store = store;
         this.candidates = candidates;
     }
@@ -152,6 +154,10 @@ public final class MandateEndpoint {
     }
 
     private Election candidate(String election) {
+        if (refusesActions) {
+            throw invalid(
+                    "the endpoint only reads: set management.endpoint.mandate.access=unrestricted to allow actions");
+        }
         List<String> known =
                 candidates.all().stream().map(ApplicationCandidate::name).toList();
         if (!known.contains(election)) {

@@ -102,8 +102,8 @@ public record MandateProperties(
     static void refuseUnknown(Environment environment) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         ConfigurationPropertySources.get(environment)
-                .forEach(source -> sources.add(source.filter(
-                        name -> !name.toString().matches("mandate\\.(store|guard|jobs|methods|move)\\..*"))));
+                .forEach(source -> sources.add(source.filter(name ->
+                        !name.toString().matches("mandate\\.((store|guard|jobs|methods|move)\\..*|behave-?like)"))));
         new Binder(sources, new PropertySourcesPlaceholdersResolver(environment))
                 .bind(
                         "mandate",

@@ -1,0 +1,71 @@
+package io.mandate.spring.boot;
+
+import io.mandate.spring.boot.ThreadTransactions.Open;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+
+/**
+ * Has each transaction manager report to {@link ThreadTransactions}. A class of its own, because managers have
+ * listeners only since Spring Boot 3.2.
+ */
+final class ManagerListeners implements BeanPostProcessor {
+    static final String LISTENER = "org.springframework.transaction.TransactionExecutionListener";
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof AbstractPlatformTransactionManager manager) {
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            listeners.removeIf(Listener.class::isInstance);
+            listeners.add(new Listener());
+            manager.setTransactionExecutionListeners(listeners);
+        }
+        return bean;
+    }
+
+    /** Listens to one manager, and stands for it. */
+    private static final class Listener implements TransactionExecutionListener {
+        @Override
+        public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
+            if (failure == null && execution.isNewTransaction()) {
+                ThreadTransactions.begin(new Open(
+                        this,
+                        execution,
+                        execution instanceof DefaultTransactionStatus status && status.isNewSynchronization()));
+            }
+        }
+
+        /** Comes after all synchronizations, which may have made further calls. */
+        @Override
+        public void beforeCommit(TransactionExecution execution) {
+            find(execution).ifPresent(open -> open.beforeCommit(execution.isReadOnly()));
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
+            end(execution);
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
+            end(execution);
+        }
+
+        private static void end(TransactionExecution execution) {
+            find(execution).ifPresent(open -> open.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN));
+        }
+
+        private static Optional<Open> find(TransactionExecution execution) {
+            return ThreadTransactions.open().stream()
+                    .filter(each -> each.execution == execution)
+                    .findFirst();
+        }
+    }
+}
