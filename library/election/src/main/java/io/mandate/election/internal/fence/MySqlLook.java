@@ -82,6 +82,11 @@ final class MySqlLook implements AutoCloseable {
      */
     boolean end(HolderRow predecessor) throws SQLException {
         for (long delay = DELAY_MICROS_MIN; delay <= DELAY_MICROS_MAX; delay *= 2) {
+            // A commit leaves the row as READ UNCOMMITTED has shown it, so each try looks at both.
+            Sighting committed = read(holders, "COMMITTED");
+            if (committed != null && committed.holder().equals(predecessor)) {
+                return false;
+            }
             use("READ UNCOMMITTED");
             try {
                 Sighting seen = select(holders);
@@ -90,10 +95,11 @@ final class MySqlLook implements AutoCloseable {
                         || term.remaining().isZero()) {
                     return false;
                 }
+                BigDecimal lookedAt = (committed != null ? committed : seen).seconds();
                 // Keep this to comparisons of numbers: MySQL 9.6 crashes on some other expressions if it prepares a
                 // KILL.
                 execute("KILL CONNECTION IF(NOT @@read_only AND @@server_id = " + seen.server() + " AND " + NOW + " < "
-                        + seen.seconds().add(BigDecimal.valueOf(delay, 6)).toPlainString() + ", "
+                        + lookedAt.add(BigDecimal.valueOf(delay, 6)).toPlainString() + ", "
                         + predecessor.session() + ", 0)");
                 Eviction.logEnded(fences, term, predecessor.token(), predecessor.session());
                 return true;

@@ -47,14 +47,22 @@ record MySqlOperations(OperationTable table, boolean brackets) {
                         .plus(" (?, ?, ?, 0, 0, '')", table.resource(), UPPER, upper)
                         .write(table.connection(), table.fence().timeout())
                 == 2;
+        Found found;
         try {
-            return isNew ? bounds(lower, upper) : done(operationId);
-        } finally {
-            delete(UPPER);
-            if (isNew) {
-                delete(operationId);
+            found = isNew ? bounds(lower, upper) : done(operationId);
+        } catch (SQLException failure) {
+            try {
+                deleteBrackets(operationId, isNew);
+            } catch (SQLException sameCause) {
+                // A pool answers with "closed" after a lost connection, which must not hide the loss.
+                if (sameCause != failure) {
+                    failure.addSuppressed(sameCause);
+                }
             }
+            throw failure;
         }
+        deleteBrackets(operationId, isNew);
+        return found;
     }
 
     /** Returns the smallest number from this one on, of which there must be one. */
@@ -129,6 +137,13 @@ record MySqlOperations(OperationTable table, boolean brackets) {
                     + " without having it: create the table as in META-INF/mandate/sql");
         }
         return found.get(0);
+    }
+
+    private void deleteBrackets(String operationId, boolean hasLower) throws SQLException {
+        delete(UPPER);
+        if (hasLower) {
+            delete(operationId);
+        }
     }
 
     private void delete(String operationId) throws SQLException {

@@ -196,6 +196,27 @@ class GuardProxiesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"MariaDB", "MySQL"})
+    void aKillThatIsDelayedSparesAPredecessorThatHasCommitted(String product) throws SQLException {
+        try (GuardedDatabase database = new GuardedDatabase(product)) {
+            Connection late = frozen(database);
+            AtomicBoolean hasMovedOn = new AtomicBoolean();
+            DataSource delaying = filtered(database.url, (method, sql) -> {
+                if (sql.startsWith("KILL") && hasMovedOn.compareAndSet(false, true)) {
+                    late.commit();
+                    Queries.execute(late, "INSERT INTO account SELECT 2, SLEEP(0.01)");
+                }
+                return true;
+            });
+
+            JdbcGuard.on(delaying).resource("account").build().fence(database.term(2));
+
+            assertThat(hasMovedOn).isTrue();
+            late.commit();
+        }
+    }
+
     @Test
     void aTenantsPredecessorIsEndedAndThatOfTheDefaultDatabaseIsNot() throws SQLException {
         try (GuardedDatabase tenant = new GuardedDatabase("MySQL");

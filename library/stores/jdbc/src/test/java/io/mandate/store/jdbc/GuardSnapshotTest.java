@@ -9,6 +9,7 @@ import io.mandate.election.guard.jdbc.JdbcGuard;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -225,6 +226,26 @@ class GuardSnapshotTest {
 
         assertThat(Queries.rows(other, "SELECT operation_number, operation_id FROM mandate_operation ORDER BY 1"))
                 .hasToString("[[1, remind], [2, bill]]");
+    }
+
+    @Test
+    void aConnectionThatIsLostWithinOnceIsReportedAsLost() throws SQLException {
+        assumeFalse(database.isPostgres || database.usesFunctions);
+        AtomicBoolean isLost = new AtomicBoolean();
+        Connection pooled = Fake.before(database.reading(), (method, sql) -> {
+            if (isLost.get() && !sql.isEmpty()) {
+                throw new SQLException("Connection is closed");
+            }
+            if (sql.startsWith("SELECT MIN(operation_number)") && !isLost.getAndSet(true)) {
+                throw new SQLException("link failure", "08S01");
+            }
+            return true;
+        });
+
+        assertThatThrownBy(() -> database.once(pooled, "job", 1, "run"))
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        lost -> assertThat(lost.getSQLState()).isEqualTo("08S01"));
     }
 
     @Test
