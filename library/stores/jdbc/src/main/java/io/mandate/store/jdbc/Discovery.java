@@ -151,7 +151,8 @@ final class Discovery {
                 && warned.add(product)) {
             LOG.warn(
                     "replication-undeclared table={} database=\"{}\" remedy=\"if no failover loses commits, declare"
-                            + " Replication.SYNCHRONOUS; otherwise fencing tokens may repeat\"",
+                            + " Replication.SYNCHRONOUS (Spring Boot: mandate.store.jdbc.replication=synchronous);"
+                            + " otherwise fencing tokens may repeat\"",
                     LogText.word(table()),
                     LogText.escaped(product));
         }
