@@ -18,6 +18,7 @@ module io.mandate.election {
     exports io.mandate.election.guard.file;
     exports io.mandate.election.guard.http;
     exports io.mandate.election.guard.jdbc;
+    exports io.mandate.election.job;
     exports io.mandate.election.partition;
     exports io.mandate.election.spi;
     exports io.mandate.election.spi.jdbc;

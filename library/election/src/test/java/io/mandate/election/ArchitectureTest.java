@@ -111,6 +111,10 @@ class ArchitectureTest {
             .definedBy("io.mandate.election.spi.jdbc")
             .layer("values")
             .definedBy(VALUES)
+            .layer("guarded jobs")
+            .definedBy("io.mandate.election.job")
+            .whereLayer("guarded jobs")
+            .mayOnlyAccessLayers("facades", "guard", "loan", "guard types", "drivers' answers", "values")
             .whereLayer("spi")
             .mayOnlyAccessLayers(
                     "facades",

@@ -76,7 +76,7 @@ public final class Loan {
         if (text.effect() == SqlText.Effect.ENDS_TRANSACTION) {
             throw LentObject.refusal("execute " + text.name());
         }
-        if (text.effect() == SqlText.Effect.DEFINES && definitionsCommit()) {
+        if (text.effect() == SqlText.Effect.DEFINES && SqlText.definitionsCommit(real)) {
             throw new SQLException("a guarded write cannot execute " + text.name()
                     + ": on this database it commits the transaction, and the guard with it; do it "
                     + "outside of the work");
@@ -87,11 +87,6 @@ public final class Loan {
         } else if (text.name().equals("SAVEPOINT")) {
             continuity.anchor();
         }
-    }
-
-    private boolean definitionsCommit() throws SQLException {
-        return real.getMetaData().dataDefinitionCausesTransactionCommit()
-                || Dialect.exactlyOf(real).mayCommitAtDefinitions();
     }
 
     public Continuity continuity() {

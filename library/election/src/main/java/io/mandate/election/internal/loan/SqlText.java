@@ -1,9 +1,13 @@
 package io.mandate.election.internal.loan;
 
+import io.mandate.election.internal.sql.Dialect;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What a statement may do to the transaction, judged by its first words. That catches a COMMIT in the work, but proves
@@ -11,7 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param name its first word
  */
-record SqlText(Effect effect, String name) {
+public record SqlText(Effect effect, String name) {
     enum Effect {
         /** None on the transaction. */
         NONE,
@@ -52,11 +56,78 @@ record SqlText(Effect effect, String name) {
     private static final Set<String> OF_TRANSACTION =
             Set.of("", "TRANSACTION", "TRAN", "WORK", "ISOLATION", "READ", "NOT", "DEFERRED", "IMMEDIATE", "EXCLUSIVE");
 
+    /** Statements that commit implicitly there, although they define nothing. */
+    private static final Set<String> COMMITTING_ON_MYSQL =
+            Set.of("OPTIMIZE", "CHECK", "REPAIR", "LOCK", "FLUSH", "CACHE", "RESET");
+
+    private static final int SHOWN_CHARS_MAX = 80;
+
+    /** The first words of statements that change no data. */
+    private static final Set<String> READS = Set.of(
+            "",
+            "SELECT",
+            "WITH",
+            "VALUES",
+            "TABLE",
+            "SHOW",
+            "EXPLAIN",
+            "DESCRIBE",
+            "SET",
+            "SAVEPOINT",
+            "RELEASE",
+            "KILL");
+
+    /** Literals, quoted names, and comments that no database executes. */
+    private static final Pattern QUOTED =
+            Pattern.compile("(?s)'[^']*+'|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*(?!M?!).*?\\*/");
+
+    /** A write within a query, as in a common table expression. FOR UPDATE and the function INSERT are none. */
+    private static final Pattern WRITING = Pattern.compile(
+            "(?i)\\b(?:INSERT|MERGE)\\s++INTO\\b|\\bDELETE\\s++FROM\\b|[()]\\s*+(?:UPDATE|DELETE)\\s|/\\*M?!");
+
     private static final Pattern OF_BATCH = Pattern.compile("(?i)(?<![a-z_])(?:COMMIT|ROLLBACK|EXEC|EXECUTE)\\b");
 
     /** Whether a text of SQL Server, whose statements need no semicolon between them, may end the transaction. */
     static boolean mayEndBatch(String sql) {
         return OF_BATCH.matcher(sql).find();
+    }
+
+    /** Whether a text changes no data, as far as its words tell. A function that a query calls can still write. */
+    public static boolean onlyReads(String sql) {
+        String code = QUOTED.matcher(sql).replaceAll(" ");
+        return !WRITING.matcher(code).find()
+                && Stream.of(code.split(";")).allMatch(each -> READS.contains(new Words(each).next()));
+    }
+
+    /** Returns the beginning of a text for a message, up to its first string literal, which may be private. */
+    public static String beginning(String sql) {
+        String line = sql.strip().replaceAll("\\s+", " ");
+        int end = Math.min(SHOWN_CHARS_MAX, (line + "'").indexOf('\''));
+        return end < line.length() ? line.substring(0, end) + "…" : line;
+    }
+
+    /** Whether one of the statements in a text is known to end the transaction on this database. */
+    public static boolean endsTransaction(String sql, Connection connection) throws SQLException {
+        SqlText whole = of(sql);
+        if (whole.effect == Effect.NONE || whole.effect == Effect.ENDS_TRANSACTION) {
+            return whole.effect == Effect.ENDS_TRANSACTION;
+        }
+        String code = QUOTED.matcher(sql).replaceAll(" ").replaceAll("/\\*M?!\\d*", " ");
+        for (String statement : code.split(";", -1)) {
+            SqlText text = of(statement);
+            boolean defines = text.effect == Effect.DEFINES || text.name.equals("ANALYZE");
+            if (text.name.equals("COMMIT")
+                    || (defines && definitionsCommit(connection))
+                    || (COMMITTING_ON_MYSQL.contains(text.name) && Dialect.of(connection) == Dialect.MYSQL)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    static boolean definitionsCommit(Connection connection) throws SQLException {
+        return connection.getMetaData().dataDefinitionCausesTransactionCommit()
+                || Dialect.exactlyOf(connection).mayCommitAtDefinitions();
     }
 
     static SqlText of(String sql) {

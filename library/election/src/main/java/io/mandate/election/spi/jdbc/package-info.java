@@ -1,5 +1,5 @@
 /**
- * Helpers for JDBC adapters and guards, which hide how drivers differ in reporting errors and row counts.
+ * Helpers for JDBC adapters, guards and integrations. Most hide how drivers differ in reporting errors and row counts.
  *
  * @since 0.1
  */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mandate.election.internal.loan.SqlText.Effect;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SqlTextTest {
     private static void have(Effect effect, String... texts) {
@@ -88,5 +90,36 @@ class SqlTextTest {
                 " ".repeat(1_000_000) + "SELECT 1",
                 "/**/ ".repeat(200_000) + "SELECT 1",
                 "-- a\n".repeat(200_000) + "SELECT 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/* load */ select * from t where (a = 1) for update;",
+                "(SELECT 1) UNION (SELECT 2)",
+                "WITH a AS (SELECT 'x; DELETE FROM t') SELECT INSERT(b, 1, 1, 'y') FROM a -- INSERT INTO t"
+            })
+    void aQueryOnlyReads(String sql) {
+        assertThat(SqlText.onlyReads(sql)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update t set a = 1",
+                "{call bill()}",
+                "SELECT 1; TRUNCATE t",
+                "WITH a AS (UPDATE t SET b = 1 RETURNING b) SELECT * FROM a",
+                "WITH a AS (SELECT 1) UPDATE t SET b = 1",
+                "SELECT id FROM FINAL TABLE (INSERT INTO t VALUES (1))",
+                "/*! UPDATE t SET a = 1 */"
+            })
+    void anythingElseMayWrite(String sql) {
+        assertThat(SqlText.onlyReads(sql)).isFalse();
+    }
+
+    @Test
+    void aMessageShowsNoLiteral() {
+        assertThat(SqlText.beginning("UPDATE t\n  SET pin = '4711'")).isEqualTo("UPDATE t SET pin = …");
     }
 }

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.internal.JobObserver;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -167,7 +168,11 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                             + " is spread, but @LeaderOnly would skip it on all instances except one.",
                     "Remove @LeaderOnly from it and its class, or do not set mandate.jobs.spread.");
         }
-        LeaderJob.of(name, singleton(name), method, annotation, texts, defaults).ifPresent(candidate::add);
+        LeaderJob.of(name, singleton(name), method, annotation, texts, defaults).ifPresent(job -> {
+            candidate.add(job);
+            beans.getBeanProvider(JobObserver.class)
+                    .ifAvailable(observer -> observer.declared(candidate.name(), job.name(), job.work()));
+        });
     }
 
     private static <A> Map<Method, A> annotated(Class<?> type, MethodIntrospector.MetadataLookup<A> lookup) {

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.ScheduleBuilder;
+import io.mandate.spring.boot.internal.JobGuards;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,13 @@ final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
 
     ObservationRegistry observations() {
         return context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
+    }
+
+    JobGuards guards() {
+        return context.getBeanProvider(JobGuards.class).getIfAvailable(() -> {
+            throw new IllegalStateException("a guarded job needs a database: add spring-boot-starter-jdbc or"
+                    + " spring-boot-starter-data-jpa, or use @LeaderScheduled");
+        });
     }
 
     ScheduleBuilder applyTo(ScheduleBuilder job) {

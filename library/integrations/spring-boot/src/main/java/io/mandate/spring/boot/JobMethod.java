@@ -3,6 +3,8 @@ package io.mandate.spring.boot;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
+import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.job.Pieces;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.annotation.PostConstruct;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -39,8 +42,12 @@ final class JobMethod implements RunWork {
     private final boolean suspends;
     private final RunObservations observations;
 
+    /** Null unless the method is a {@link GuardedJob}. */
+    private final @Nullable Supplier<GuardedRuns> guarded;
+
     /** @throws IllegalArgumentException if the method cannot be a job */
-    JobMethod(Object bean, Method declared, ObservationRegistry registry) {
+    JobMethod(Object bean, Method declared, ObservationRegistry registry, @Nullable Supplier<GuardedRuns> guarded) {
+        this.guarded = guarded;
         this.bean = bean;
         this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         this.suspends = KotlinDetector.isSuspendingFunction(declared);
@@ -62,45 +69,64 @@ final class JobMethod implements RunWork {
     private void requireSignature() {
         List<Class<?>> parameters =
                 List.of(method.getParameterTypes()).subList(0, method.getParameterCount() - (suspends ? 1 : 0));
-        if (!Set.of(Run.class, Term.class, Instant.class).containsAll(parameters)) {
-            throw new IllegalArgumentException("a job takes at most a Run, a Term and an Instant");
+        if (!Set.of(Run.class, Term.class, Instant.class, Pieces.class).containsAll(parameters)
+                || (guarded == null && takesPieces())) {
+            throw new IllegalArgumentException(
+                    "a job takes at most a Run, a Term and an Instant, and a @GuardedJob also Pieces");
         }
         Class<?> result = method.getReturnType();
+        if (guarded != null && result != void.class) {
+            throw new IllegalArgumentException("a guarded job returns nothing and is no suspend function, because its"
+                    + " transaction is bound to one thread");
+        }
         if (!suspends && result != void.class && !Calls.isFuture(result) && !Calls.isReactive(result)) {
             throw new IllegalArgumentException(
                     "a job returns nothing, a future, or with Reactor a reactive type, but no " + result.getName());
         }
     }
 
-    @Override
-    public void run(Run run) throws Exception {
-        observations.observe(run, observation -> call(run, observation));
+    private boolean takesPieces() {
+        return List.of(method.getParameterTypes()).contains(Pieces.class);
     }
 
-    private void call(Run run, Observation observation) throws Exception {
-        CurrentTerm current = CurrentTerm.enter(run.term());
-        try {
-            Object result = suspends
-                    ? Coroutines.runBlocking(current, continuation -> invoke(run, SuspendingRuns.withMdc(continuation)))
-                    : invoke(run, run);
-            if (result instanceof CompletionStage<?> stage) {
-                await(stage.toCompletableFuture());
-            } else if (result instanceof Future<?> future) {
-                await(future);
-            } else if (result != null && Calls.isReactive(result.getClass())) {
-                await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(result, observation)));
+    @Override
+    public void run(Run run) throws Exception {
+        observations.observe(run, observation -> {
+            CurrentTerm current = CurrentTerm.enter(run.term());
+            try {
+                if (guarded == null) {
+                    call(run, current, observation);
+                } else if (takesPieces()) {
+                    guarded.get().inPieces(run, pieces -> invoke(run, pieces));
+                } else {
+                    guarded.get().whole(run, same -> invoke(run, run));
+                }
+            } catch (UndeclaredThrowableException checked) {
+                ReflectionUtils.rethrowException(checked.getUndeclaredThrowable());
+            } finally {
+                current.leave();
             }
-        } catch (UndeclaredThrowableException checked) {
-            ReflectionUtils.rethrowException(checked.getUndeclaredThrowable());
-        } finally {
-            current.leave();
+        });
+    }
+
+    private void call(Run run, CurrentTerm current, Observation observation) throws Exception {
+        Object result = suspends
+                ? Coroutines.runBlocking(current, continuation -> invoke(run, SuspendingRuns.withMdc(continuation)))
+                : invoke(run, run);
+        if (result instanceof CompletionStage<?> stage) {
+            await(stage.toCompletableFuture());
+        } else if (result instanceof Future<?> future) {
+            await(future);
+        } else if (result != null && Calls.isReactive(result.getClass())) {
+            await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(result, observation)));
         }
     }
 
-    private @Nullable Object invoke(Run run, Object continuation) {
+    /** @param other for the parameter that the run does not fill: the pieces, or a coroutine's continuation */
+    private @Nullable Object invoke(Run run, Object other) {
         Map<Class<?>, Object> offered = Map.of(Run.class, run, Term.class, run.term(), Instant.class, run.slot());
         Object[] arguments = Stream.of(method.getParameterTypes())
-                .map(type -> offered.getOrDefault(type, continuation))
+                .map(type -> offered.getOrDefault(type, other))
                 .toArray();
         return ReflectionUtils.invokeMethod(method, bean, arguments);
     }

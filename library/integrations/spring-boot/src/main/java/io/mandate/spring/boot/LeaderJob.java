@@ -4,11 +4,15 @@ import io.mandate.election.Election;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Schedule;
 import io.mandate.election.ScheduleBuilder;
+import io.mandate.election.job.GuardedRuns;
 import java.lang.reflect.Method;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ClassUtils;
@@ -38,7 +42,11 @@ record LeaderJob(
                     .map(schedule -> new LeaderJob(
                             name,
                             method,
-                            new JobMethod(bean, method, defaults.observations()),
+                            new JobMethod(
+                                    bean,
+                                    method,
+                                    defaults.observations(),
+                                    guarded(name, bean, method, texts, defaults)),
                             annotation,
                             schedule,
                             texts,
@@ -48,11 +56,25 @@ record LeaderJob(
         }
     }
 
+    /** Null unless the method is a {@link GuardedJob}. */
+    private static @Nullable Supplier<GuardedRuns> guarded(
+            String name, Object bean, Method method, AnnotationTexts texts, JobDefaults defaults) {
+        GuardedJob guarded = AnnotatedElementUtils.findMergedAnnotation(method, GuardedJob.class);
+        if (guarded == null) {
+            return null;
+        }
+        if (method.isAnnotationPresent(LeaderScheduled.class)) {
+            throw new IllegalArgumentException("@GuardedJob has the schedule, so remove @LeaderScheduled");
+        }
+        return defaults.guards().of(name, bean, method, texts.resolve(guarded.transactionManager()));
+    }
+
     private static MandateConfigurationException wrong(Method method, RuntimeException refused) {
+        boolean isGuarded = AnnotatedElementUtils.hasAnnotation(method, GuardedJob.class);
         return new MandateConfigurationException(
                 refused,
-                "Correct @LeaderScheduled on " + ClassUtils.getQualifiedMethodName(method)
-                        + ", or the properties mandate.jobs.*.");
+                "Correct " + (isGuarded ? "@GuardedJob" : "@LeaderScheduled") + " on "
+                        + ClassUtils.getQualifiedMethodName(method) + ", or the properties mandate.jobs.*.");
     }
 
     private static Optional<Schedule> schedule(LeaderScheduled annotation, AnnotationTexts texts) {

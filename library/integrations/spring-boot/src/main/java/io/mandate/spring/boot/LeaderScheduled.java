@@ -12,7 +12,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 /**
  * Runs a method of a singleton bean on a schedule, only on the leader. Each slot (a time at which a run is due) is
  * claimed in the store before the run, so a new leader does not repeat a completed run. See
- * {@link io.mandate.election.LeaderSchedule} for the guarantees.
+ * {@link io.mandate.election.LeaderSchedule} for the guarantees. For a job that writes to a database, use
+ * {@link GuardedJob}.
  *
  * <p>Set exactly one of {@link #cron}, {@link #fixedRate} and {@link #fixedDelay}. All string attributes may contain
  * placeholders and SpEL. Write durations as {@code 90s}, {@code 1h30m} or {@code PT90S}.
@@ -28,7 +29,7 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Documented
 @Reflective
 @Retention(RetentionPolicy.RUNTIME)
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface LeaderScheduled {
     /**
      * A {@linkplain io.mandate.election.Schedule#cron cron expression} with six fields as in {@code @Scheduled}, with

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.spring.boot.ThreadTransactions.Open;
+import io.mandate.spring.boot.internal.SuspendedFence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,9 @@ final class ManagerListeners implements BeanPostProcessor {
         @Override
         public void beforeCommit(TransactionExecution execution) {
             find(execution).ifPresent(open -> open.beforeCommit(execution.isReadOnly()));
+            if (execution.isNewTransaction()) {
+                SuspendedFence.beforeInnerCommit(execution.isReadOnly());
+            }
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.jdbc.WatchedDataSource;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -49,7 +50,7 @@ final class ConnectionsBesidePool implements Connections {
     }
 
     static void warnIfImpossible(DataSource dataSource) {
-        String type = dataSource.getClass().getName();
+        String type = WatchedDataSource.targetOf(dataSource).getClass().getName();
         if (PoolLogins.of(dataSource).isEmpty() && !UNPOOLED.matcher(type).matches()) {
             warn("the store cannot log in as " + type + " does");
         }

@@ -1,5 +1,6 @@
 package io.mandate.store.jdbc;
 
+import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -38,7 +39,8 @@ final class PoolLogins {
      * Empty for another data source. That includes a wrapper and a subclass with its own {@code getConnection}: either
      * may choose another server or schema, where the store would find another table, and another leader.
      */
-    static Optional<Login> of(DataSource pool) {
+    static Optional<Login> of(DataSource dataSource) {
+        DataSource pool = WatchedDataSource.targetOf(dataSource);
         return switch (kindOf(pool)) {
             case HIKARI -> login(pool, PoolLogins::hikari);
             case TOMCAT -> login(pool, PoolLogins::tomcat);
@@ -56,7 +58,8 @@ final class PoolLogins {
      * Whether the application has all connections of the pool, and the pool may grow. HikariCP makes a caller wait for
      * the login. The others fail the caller if it is refused, so there it counts before anybody asks.
      */
-    static boolean needsLogin(DataSource pool) {
+    static boolean needsLogin(DataSource dataSource) {
+        DataSource pool = WatchedDataSource.targetOf(dataSource);
         try {
             return switch (kindOf(pool)) {
                 case HIKARI -> {
@@ -134,7 +137,7 @@ final class PoolLogins {
     static Map<String, String> credentials(DataSource pool) {
         Map<String, String> found = new HashMap<>();
         try {
-            Object credentials = credentialsOf(pool);
+            Object credentials = credentialsOf(WatchedDataSource.targetOf(pool));
             if (get(credentials, "getUsername") instanceof String user) {
                 found.put("user", user);
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Term;
 import io.mandate.spring.boot.CurrentTerm;
+import io.mandate.spring.boot.GuardedJob;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.WithLock;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
@@ -22,6 +23,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -94,6 +96,26 @@ class OldestBootTest {
                     .hasMessageContaining("access=unrestricted");
             assertThatThrownBy(() -> call(context, "resign('shop')"))
                     .isInstanceOf(InvalidEndpointRequestException.class);
+        }
+    }
+
+    record Guarded(JdbcTemplate jdbc) {
+        @GuardedJob(fixedDelay = "1d", initialDelay = "0s")
+        void report() {
+            jdbc.update("SET @reported = TRUE");
+        }
+    }
+
+    @Test
+    void aGuardedJobRecordsItsRun() {
+        try (ConfigurableApplicationContext context = start("spring.main.sources=" + Guarded.class.getName())) {
+            String recorded = "SELECT 1 FROM mandate_operation WHERE resource LIKE 'job/%.report'";
+            eventually(
+                    "the run is recorded",
+                    () -> context.getBean(JdbcTemplate.class)
+                                    .queryForList(recorded)
+                                    .size()
+                            == 1);
         }
     }
 

@@ -34,13 +34,16 @@ public record GuardProperties(
         @DefaultValue("100000") int retentionCount,
         @DefaultValue("true") boolean endStaleTransactions) {
     JdbcGuard guard(DataSource dataSource, String resource) {
+        return builder(dataSource).resource(resource).build();
+    }
+
+    JdbcGuardBuilder builder(DataSource dataSource) {
         JdbcGuardBuilder builder = JdbcGuard.on(dataSource)
-                .resource(resource)
                 .lockTimeout(lockTimeout)
                 .endStaleTransactions(endStaleTransactions)
                 .retention(retentionAge, retentionCount);
         Optional.ofNullable(schema).ifPresent(builder::schema);
         Optional.ofNullable(idleTransactionTimeout).ifPresent(builder::idleTransactionTimeout);
-        return builder.build();
+        return builder;
     }
 }

@@ -7,9 +7,12 @@ import io.mandate.micrometer.ElectionMetrics;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.Elections;
+import io.mandate.spring.boot.GuardedJob;
 import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderAnnotationsConfiguration;
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.JobGuards;
+import io.mandate.spring.boot.internal.WatchedDataSources;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -21,6 +24,7 @@ import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -169,6 +173,19 @@ public class MandateAutoConfiguration {
         TransactionalGuards mandateGuards(
                 DataSource dataSource, PlatformTransactionManager transactions, GuardProperties properties) {
             return new DatabaseGuards(dataSource, transactions, properties);
+        }
+
+        @Bean
+        @Lazy
+        JobGuards mandateJobGuards(
+                ListableBeanFactory beans, GuardProperties guards, MandateProperties properties, JobProperties jobs) {
+            return new JobGuards(beans, guards::builder, guards.createTables(), properties.enabled() && jobs.enabled());
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static WatchedDataSources mandateWatchedDataSources(ListableBeanFactory beans) {
+            return new WatchedDataSources(beans, GuardedJob.class);
         }
     }
 

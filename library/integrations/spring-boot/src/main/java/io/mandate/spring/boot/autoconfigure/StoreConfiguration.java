@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import io.mandate.election.spi.jdbc.WatchedDataSource;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestTimeout;
@@ -194,8 +195,11 @@ class StoreConfiguration {
                 : JdbcStore.on(pool, options);
     }
 
-    /** Only these two are known to lead where their target does. By name, since Spring JDBC is optional. */
+    /** Only these proxies are known to lead where their target does. By name, since Spring JDBC is optional. */
     private static DataSource withoutSpringProxies(DataSource dataSource) {
+        if (dataSource instanceof WatchedDataSource watched) {
+            return withoutSpringProxies(watched.unwatched());
+        }
         String type = dataSource.getClass().getName();
         boolean transparent = type.equals("org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy")
                 || type.equals("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy");

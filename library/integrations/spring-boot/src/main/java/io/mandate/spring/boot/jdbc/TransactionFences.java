@@ -3,6 +3,7 @@ package io.mandate.spring.boot.jdbc;
 import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.FencedTransaction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.spring.boot.internal.SuspendedFence;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -57,6 +58,8 @@ final class TransactionFences implements TransactionSynchronization {
     /** How many fences were entered before each savepoint. One that is missing is older than all of them. */
     private final IdentityHashMap<Object, Long> enteredBefore = new IdentityHashMap<>();
 
+    private final SuspendedFence suspension = SuspendedFence.register();
+
     private long entered;
 
     private TransactionFences() {}
@@ -68,6 +71,7 @@ final class TransactionFences implements TransactionSynchronization {
                 return present;
             }
         }
+        EarlierEntities.warnIfAny();
         TransactionFences first = new TransactionFences();
         TransactionSynchronizationManager.registerSynchronization(first);
         return first;
@@ -89,6 +93,7 @@ final class TransactionFences implements TransactionSynchronization {
         Fence fence = new Fence(guard, jdbc, term, ++entered);
         fences.add(fence);
         fence.held = guard.enter(term, connection);
+        suspension.add(term, connection);
         return fence.held;
     }
 

@@ -1,0 +1,143 @@
+package io.mandate.election.job;
+
+import io.mandate.election.guard.GuardedWork;
+import io.mandate.election.guard.jdbc.FencedTransaction;
+import io.mandate.election.internal.loan.SqlText;
+import io.mandate.election.spi.jdbc.Callers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a run may do on one connection. It may read anywhere, but write only in a fenced transaction, which
+ * commits only if the fence still holds. In a run of pieces, the first statement of a transaction fences it.
+ *
+ * <p>This happens below all frameworks, so it also covers auto-commit, and what JPA flushes at the commit.
+ */
+final class RunConnection {
+    private static final String OR_DECLARE =
+            ". If the write may happen twice, as in an audit log, put Unguarded.run(…) around it and its transaction";
+
+    private final RunFence fence;
+    private final Connection real;
+    private final boolean isOfJobsDatabase;
+    private @Nullable FencedTransaction fenced;
+    private boolean readOnly;
+    private boolean inOperation;
+    private boolean rollbackOnly;
+
+    RunConnection(RunFence fence, DataSource source, Connection real) {
+        this.fence = fence;
+        this.real = real;
+        this.isOfJobsDatabase = source == fence.dataSource;
+    }
+
+    /** Fences the transaction, and runs work in it unless an operation with this id has committed. */
+    void once(String operationId, GuardedWork<Connection, String> work) throws Exception {
+        if (fenced == null) {
+            fenced = fence.enter(real);
+        }
+        inOperation = true;
+        try {
+            fenced.once(operationId, work);
+        } finally {
+            inOperation = false;
+        }
+    }
+
+    /** Notes the hint, which some drivers forget. */
+    void setReadOnly(boolean hint) {
+        readOnly = hint;
+    }
+
+    void beforeStatement(String sql) throws Exception {
+        if (fenced == null && (fence.isOver() || Unguarded.isDeclared())) {
+            return;
+        }
+        if (fenced == null && !(readOnly && SqlText.onlyReads(sql)) && isFencedAtFirstUse()) {
+            fenced = fence.enter(real);
+        }
+        if (fenced == null && !SqlText.onlyReads(sql) && !Callers.isIdGenerator()) {
+            throw fence.refuse(SqlText.beginning(sql), whyUnguarded() + OR_DECLARE);
+        }
+        if (fenced != null && SqlText.endsTransaction(sql, real)) {
+            throw fence.refuse(
+                    SqlText.beginning(sql),
+                    "on this database it ends the guarded transaction. Run it in a job without a guard, or use"
+                            + " a statement that does not commit, such as DELETE or DROP TEMPORARY TABLE");
+        }
+    }
+
+    private boolean isFencedAtFirstUse() throws SQLException {
+        return fence.isBetweenPieces() && isOfJobsDatabase && !real.getAutoCommit();
+    }
+
+    private String whyUnguarded() throws SQLException {
+        if (!isOfJobsDatabase) {
+            return "it goes to another data source than the job's transactions do. Use the job's data source";
+        }
+        if (fence.isHeld()) {
+            return "it would commit apart from the guarded transaction, "
+                    + (real.getAutoCommit() ? "on a connection with auto-commit" : "as with REQUIRES_NEW")
+                    + ". Let it join that transaction" + (fence.inPieces ? "" : ", or commit the job in Pieces");
+        }
+        return fence.isBetweenPieces()
+                ? "it is in no transaction. Move it into Pieces.once(…)"
+                : "the guarded transaction has ended, and a crash would lose this write. Write before the commit";
+    }
+
+    /** Rolls back and throws if the transaction may not commit. */
+    void beforeCommit() throws SQLException {
+        requireOutsideOperation("commit");
+        if (fenced == null) {
+            return;
+        }
+        try {
+            if (rollbackOnly) {
+                throw new SQLException("a commit or a rollback of this transaction has failed before");
+            }
+            rollbackOnly = true;
+            fence.confirm(fenced);
+        } catch (SQLException | RuntimeException refused) {
+            try {
+                rollBack();
+            } catch (SQLException lost) {
+                refused.addSuppressed(lost);
+            }
+            throw refused;
+        }
+    }
+
+    void rollBack() throws SQLException {
+        requireOutsideOperation("rollback");
+        rollbackOnly = fenced != null;
+        real.rollback();
+        transactionEnded();
+    }
+
+    /** Rolls back first, because some drivers and pools commit at the close. */
+    void close() throws SQLException {
+        try (real) {
+            if (fenced != null && !real.isClosed()) {
+                real.rollback();
+            }
+        } finally {
+            transactionEnded();
+        }
+    }
+
+    void transactionEnded() {
+        if (fenced != null) {
+            fence.release();
+        }
+        fenced = null;
+        rollbackOnly = false;
+    }
+
+    private void requireOutsideOperation(String call) {
+        if (inOperation) {
+            throw fence.refuse(call, "the job ends its transaction itself. Return to commit, and throw to roll back");
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.mandate.election.job;
+
+import io.mandate.election.Run;
+import io.mandate.election.guard.jdbc.FencedTransaction;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.spi.jdbc.Callers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** What the connections of one run share: the fence, which one of them holds at a time, and the first refusal. */
+final class RunFence {
+    private static final ThreadLocal<@Nullable RunFence> CURRENT = new ThreadLocal<>();
+
+    final Run run;
+    final DataSource dataSource;
+    final boolean inPieces;
+    private final JdbcGuard guard;
+    private volatile boolean held;
+    private volatile boolean inPiece;
+    private volatile boolean over;
+    private volatile @Nullable UnguardedWriteException refusal;
+
+    RunFence(Run run, JdbcGuard guard, DataSource dataSource, boolean inPieces) {
+        this.run = run;
+        this.guard = guard;
+        this.dataSource = dataSource;
+        this.inPieces = inPieces;
+    }
+
+    /** Returns that of the run on this thread. */
+    static @Nullable RunFence current() {
+        return CURRENT.get();
+    }
+
+    /** Makes a call whose connections are not watched: those of the guard, and those behind a watched connection. */
+    static <T> T unwatched(Callable<T> call) throws Exception {
+        RunFence before = CURRENT.get();
+        CURRENT.set(null);
+        try {
+            return call.call();
+        } finally {
+            CURRENT.set(before);
+        }
+    }
+
+    void begin() {
+        CURRENT.set(this);
+    }
+
+    void end() {
+        over = true;
+        CURRENT.remove();
+    }
+
+    boolean isOver() {
+        return over;
+    }
+
+    /** A piece lasts beyond its commit, until the listeners of its transaction have run. */
+    void setInPiece(boolean within) {
+        inPiece = within;
+    }
+
+    /** Whether the run may begin a fenced transaction now. */
+    boolean isBetweenPieces() {
+        return inPieces && !inPiece && !held;
+    }
+
+    boolean isHeld() {
+        return held;
+    }
+
+    FencedTransaction enter(Connection connection) throws Exception {
+        FencedTransaction fenced = unwatched(() -> guard.enter(run.term(), connection));
+        held = true;
+        return fenced;
+    }
+
+    /** Throws unless the transaction may commit. */
+    void confirm(FencedTransaction fenced) throws SQLException {
+        requireNoRefusal();
+        run.term().requireValid(Duration.ZERO);
+        fenced.confirm();
+    }
+
+    void release() {
+        held = false;
+    }
+
+    /** Remembers a refusal, because a run that catches it would otherwise succeed without that write. */
+    UnguardedWriteException refuse(String statement, String why) {
+        UnguardedWriteException refused = new UnguardedWriteException(
+                "job '" + run.job() + "' may not run \"" + statement + "\" in " + Callers.inApplication() + ": " + why);
+        if (refusal == null) {
+            refusal = refused;
+        }
+        return refused;
+    }
+
+    void requireNoRefusal() {
+        UnguardedWriteException first = refusal;
+        if (first != null) {
+            throw first;
+        }
+    }
+}

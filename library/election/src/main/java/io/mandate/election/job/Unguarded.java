@@ -1,0 +1,30 @@
+package io.mandate.election.job;
+
+/**
+ * Declares that writes leave the guarded transaction on purpose, as those of an audit log do. Such writes can happen
+ * twice, and a replaced leader can make them. Writes that join the guarded transaction stay guarded.
+ */
+public final class Unguarded {
+    private static final ThreadLocal<Boolean> DECLARED = ThreadLocal.withInitial(() -> false);
+
+    private Unguarded() {}
+
+    /**
+     * Runs work on this thread, and allows it to write outside the guarded transaction. Put this call around the other
+     * transaction, and not within it, because JPA writes at the commit.
+     */
+    public static void run(Runnable work) {
+        boolean before = DECLARED.get();
+        DECLARED.set(true);
+        try {
+            work.run();
+        } finally {
+            DECLARED.set(before);
+        }
+    }
+
+    /** Returns whether this thread is within {@link #run}. */
+    public static boolean isDeclared() {
+        return DECLARED.get();
+    }
+}

@@ -1,0 +1,50 @@
+package io.mandate.election.spi.jdbc;
+
+import java.lang.StackWalker.StackFrame;
+import java.util.regex.Pattern;
+
+/**
+ * Finds out from the current thread's stack which code uses a database.
+ *
+ * @since 0.1
+ */
+public final class Callers {
+    private static final Pattern LIBRARY = Pattern.compile("(java|jdk|kotlin|io\\.mandate|io\\.micrometer"
+            + "|com\\.(sun|zaxxer|p6spy|querydsl)|net\\.ttddyy"
+            + "|org\\.(springframework|hibernate|eclipse|apache|mybatis|jooq|jdbi|jetbrains))\\.");
+
+    private static final Pattern ID_GENERATOR = Pattern.compile("org\\.(hibernate\\.id\\.enhanced"
+            + "|eclipse\\.persistence\\.sequencing|springframework\\.jdbc\\.support\\.incrementer)\\.");
+
+    private Callers() {}
+
+    /** Names the innermost method that belongs to no known library, with its line unless it is a proxy's. */
+    public static String inApplication() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(Callers::isOfApplication).findFirst())
+                .map(Callers::describe)
+                .orElse("an unknown method");
+    }
+
+    /**
+     * Returns whether a persistence library is reserving ids. On a database without sequences it does so in a
+     * transaction of its own, which is harmless when it is repeated or late.
+     */
+    public static boolean isIdGenerator() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(
+                        frame -> ID_GENERATOR.matcher(frame.getClassName()).lookingAt()));
+    }
+
+    private static boolean isOfApplication(StackFrame frame) {
+        return !LIBRARY.matcher(frame.getClassName()).lookingAt()
+                && !frame.getClassName().contains(".$Proxy");
+    }
+
+    private static String describe(StackFrame frame) {
+        String method = frame.getClassName().replaceFirst("\\$\\$.*", "") + "." + frame.getMethodName();
+        return frame.getLineNumber() > 0
+                ? method + "(" + frame.getFileName() + ":" + frame.getLineNumber() + ")"
+                : method;
+    }
+}

@@ -1,0 +1,80 @@
+package io.mandate.spring.boot;
+
+import io.mandate.election.FailedRuns;
+import io.mandate.election.MissedRuns;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.core.annotation.AliasFor;
+
+/**
+ * Runs a {@code void} method of a singleton bean on a schedule, so that its writes to the application's database commit
+ * once for each slot. Set exactly one of {@link #cron}, {@link #fixedRate} and {@link #fixedDelay}.
+ *
+ * <p>The method runs in one transaction, which any exception rolls back. If it has a parameter of type
+ * {@link io.mandate.election.job.Pieces}, it commits in pieces instead. It may also have the parameters of a
+ * {@link LeaderScheduled} method, such as an {@link java.time.Instant} for the slot.
+ *
+ * <p>A write of the method's thread that would commit past the guard throws an
+ * {@link io.mandate.election.job.UnguardedWriteException}. Work on other threads, effects outside the database such as
+ * mail, and your own calls of the method are not guarded.
+ *
+ * @since 0.1
+ */
+@Documented
+@LeaderScheduled
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface GuardedJob {
+    /** A cron expression, as in {@link LeaderScheduled#cron}. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    String cron() default "";
+
+    /** The time zone of {@link #cron}. Defaults to that of the JVM. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    String zone() default "";
+
+    /** The period between slots, as in {@link LeaderScheduled#fixedRate}. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    String fixedRate() default "";
+
+    /** The delay between runs, as in {@link LeaderScheduled#fixedDelay}. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    String fixedDelay() default "";
+
+    /** The election whose leader runs the job. Defaults to the property {@code mandate.election}. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    String election() default "";
+
+    /**
+     * The name of the job, which no other guarded job on the database may have. Defaults to
+     * {@code beanName.methodName}, so without an explicit name, renaming the bean or the method creates a new job.
+     */
+    @AliasFor(annotation = LeaderScheduled.class)
+    String name() default "";
+
+    /** The policy for slots that passed without a leader, or whose run was cut off. By default they all run. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    MissedRuns missedRuns() default MissedRuns.CATCH_UP;
+
+    /** The policy for a run that has failed. By default it is retried until the next slot is due. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    FailedRuns failedRuns() default FailedRuns.RETRY;
+
+    /** The maximum duration of a run, as in {@link LeaderScheduled#timeLimit}. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    String timeLimit() default "";
+
+    /** The maximum number of attempts for one slot, including the first. Unlimited by default. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    int attemptsMax() default Integer.MAX_VALUE;
+
+    /** How long this instance waits after its start before it takes part in the job. */
+    @AliasFor(annotation = LeaderScheduled.class)
+    String initialDelay() default "";
+
+    /** The name or qualifier of the transaction manager. Defaults to the one that {@code @Transactional} would use. */
+    String transactionManager() default "";
+}

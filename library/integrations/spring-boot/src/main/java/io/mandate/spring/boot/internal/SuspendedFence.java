@@ -1,0 +1,138 @@
+package io.mandate.spring.boot.internal;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.job.Unguarded;
+import io.mandate.election.spi.jdbc.Callers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Notices work that leaves a transaction which a {@code TransactionalGuard} has fenced, as with {@code REQUIRES_NEW}.
+ * Programs may do that on purpose, so it is only logged. It is refused if the term is over or a successor has ended the
+ * fenced session, both when the work begins and before it commits. Confined to the transaction's thread.
+ */
+public final class SuspendedFence implements TransactionSynchronization {
+    private static final Logger LOG = LoggerFactory.getLogger(SuspendedFence.class);
+    private static final ThreadLocal<@Nullable SuspendedFence> INNERMOST = new ThreadLocal<>();
+    private static final int PING_SECONDS = 10;
+
+    /** The methods that were logged. The application's code bounds their number. */
+    private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+
+    private final Set<Term> terms = new HashSet<>();
+    private @Nullable Connection connection;
+    private @Nullable SuspendedFence outer;
+
+    /** Whether the inner work has shown that it only reads, or has a fence of its own. */
+    private boolean innerIsSafe;
+
+    private SuspendedFence() {}
+
+    /** Follows the current transaction, which is about to be fenced. */
+    public static SuspendedFence register() {
+        SuspendedFence suspended = INNERMOST.get();
+        if (suspended != null) {
+            suspended.innerIsSafe = true;
+        }
+        SuspendedFence fence = new SuspendedFence();
+        TransactionSynchronizationManager.registerSynchronization(fence);
+        return fence;
+    }
+
+    /** Notes a term that has fenced the transaction. */
+    public void add(Term term, Connection fenced) {
+        terms.add(term);
+        connection = fenced;
+    }
+
+    /** Throws if the transaction that is about to commit has left a fence, and that fence is lost. */
+    public static void beforeInnerCommit(boolean readOnly) {
+        SuspendedFence suspended = INNERMOST.get();
+        if (suspended == null) {
+            return;
+        }
+        if (readOnly) {
+            suspended.innerIsSafe = true;
+        } else {
+            suspended.requireHeld();
+        }
+    }
+
+    /** Comes first, so that a refusal finds no other synchronization suspended. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void suspend() {
+        requireHeld();
+        innerIsSafe = false;
+        outer = INNERMOST.get();
+        INNERMOST.set(this);
+    }
+
+    @Override
+    public void resume() {
+        INNERMOST.set(outer);
+        if (connection == null || innerIsSafe || Unguarded.isDeclared()) {
+            return;
+        }
+        String method = Callers.inApplication();
+        if (LOGGED.add(method)) {
+            LOG.warn(
+                    "work-leaves-fence method={} consequence=\"its writes can happen twice, or come from a replaced"
+                            + " leader\" remedy=\"let it join the guarded transaction, or call it in Unguarded.run\"",
+                    method);
+        }
+    }
+
+    /** Work after the commit has left no fence. */
+    @Override
+    public void beforeCompletion() {
+        connection = null;
+    }
+
+    private void requireHeld() {
+        Connection fenced = connection;
+        if (fenced == null || Unguarded.isDeclared()) {
+            return;
+        }
+        terms.forEach(term -> term.requireValid(Duration.ZERO));
+        SQLException cause = null;
+        try {
+            if (isAlive(fenced)) {
+                return;
+            }
+        } catch (SQLException lost) {
+            cause = lost;
+        }
+        throw new GuardException(
+                Callers.inApplication() + " may not write, because the guarded transaction around it has lost its"
+                        + " session, perhaps to a successor; to write all the same, call it in Unguarded.run",
+                cause);
+    }
+
+    private static boolean isAlive(Connection fenced) throws SQLException {
+        if (!"MySQL".equals(fenced.getMetaData().getDatabaseProductName())) {
+            return fenced.isValid(PING_SECONDS);
+        }
+        // While rows are streamed, Connector/J closes the connection at a ping, but only refuses a query.
+        try (Statement statement = fenced.createStatement()) {
+            return statement.execute("SELECT 1");
+        } catch (SQLException refused) {
+            return !fenced.isClosed() && !String.valueOf(refused.getSQLState()).matches("08...|70100");
+        }
+    }
+}
