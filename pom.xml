@@ -65,6 +65,7 @@
     <module>verify/system</module>
     <module>verify/system/nemesis</module>
     <module>verify/bank</module>
+    <module>verify/jobs</module>
     <module>verify/fuzz</module>
     <module>verify/specs</module>
     <module>verify/bench</module>

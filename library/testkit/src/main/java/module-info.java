@@ -6,5 +6,6 @@ module io.mandate.testkit {
     requires static transitive org.jspecify;
 
     exports io.mandate.testkit;
+    exports io.mandate.testkit.job;
     exports io.mandate.testkit.time;
 }

@@ -1,0 +1,41 @@
+package io.mandate.spring.boot.test;
+
+import io.mandate.election.RunWork;
+import io.mandate.spring.boot.internal.JobObserver;
+import io.mandate.testkit.job.JobCheck;
+import java.sql.Connection;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Collects the application's jobs, and shows its connections to a check. Thread-safe. */
+final class ObservedJobs implements JobObserver {
+    record Job(String election, String name, RunWork work) {
+        @Override
+        public String toString() {
+            return election + "/" + name;
+        }
+    }
+
+    final JobCheck check = new JobCheck();
+    private final List<Job> jobs = new CopyOnWriteArrayList<>();
+
+    @Override
+    public void declared(String election, String job, RunWork work) {
+        jobs.add(new Job(election, job, work));
+    }
+
+    @Override
+    public Connection opened(Connection connection) {
+        return check.observe(connection);
+    }
+
+    Job named(String name) {
+        List<Job> found = jobs.stream()
+                .filter(job -> job.name.equals(name) || job.toString().equals(name))
+                .toList();
+        if (found.size() != 1) {
+            throw new IllegalArgumentException(found.size() + " jobs have the name '" + name + "': use one of " + jobs);
+        }
+        return found.get(0);
+    }
+}

@@ -1,0 +1,152 @@
+package io.mandate.testkit.job;
+
+import io.mandate.election.Run;
+import io.mandate.election.RunWork;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a job on a thread that stands for a process, and can stop before one of its steps. Thread-safe. */
+final class Instance {
+    static final int NEVER_STOPS = 0;
+
+    /** The time of a check grows with the square of the steps. */
+    static final int STEPS_MAX = 1_000;
+
+    private static final long TIMEOUT_SECONDS = 120;
+    private static final ThreadLocal<@Nullable Instance> OF_THREAD = new ThreadLocal<>();
+
+    private final int stopsBefore;
+    private final List<Step> escaped = new ArrayList<>();
+    private int steps;
+    private long lastStepNanos = System.nanoTime();
+    private long longestStepNanos;
+    private @Nullable Step stoppedAt;
+    private boolean stopped;
+    private boolean crashed;
+    private boolean ended;
+    private @Nullable Throwable failure;
+
+    /** @param stopsBefore the number of a step, from 1 */
+    Instance(int stopsBefore) {
+        this.stopsBefore = stopsBefore;
+    }
+
+    /** Returns the instance whose own thread this is. */
+    static @Nullable Instance ofThread() {
+        return OF_THREAD.get();
+    }
+
+    void start(RunWork job, Run run) {
+        Thread thread = new Thread(
+                () -> {
+                    OF_THREAD.set(this);
+                    try {
+                        job.run(run);
+                        end(null);
+                    } catch (Throwable thrown) {
+                        end(thrown);
+                    }
+                },
+                "job-check");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private synchronized void end(@Nullable Throwable thrown) {
+        failure = thrown;
+        ended = true;
+        noteProgress();
+    }
+
+    private void noteProgress() {
+        long nowNanos = System.nanoTime();
+        longestStepNanos = Math.max(longestStepNanos, nowNanos - lastStepNanos);
+        lastStepNanos = nowNanos;
+        notifyAll();
+    }
+
+    /** Blocks while this instance is stopped, and throws once it has crashed. */
+    synchronized void before(Step step) throws SQLException, InterruptedException {
+        if (!ended && ++steps == stopsBefore) {
+            stoppedAt = step;
+            stopped = true;
+        }
+        noteProgress();
+        while (stopped) {
+            wait();
+        }
+        if (crashed) {
+            throw new SQLNonTransientConnectionException("the check has crashed this instance", "08006");
+        }
+    }
+
+    /** Notes writes that have committed without a guard's record. */
+    synchronized void escaped(List<Step> writes) {
+        escaped.addAll(writes);
+    }
+
+    synchronized void wake() {
+        stopped = false;
+        notifyAll();
+    }
+
+    synchronized void crash() {
+        crashed = true;
+        wake();
+    }
+
+    /** Returns the step before which the run has stopped, or null if it has ended without coming so far. */
+    synchronized @Nullable Step awaitStop() throws InterruptedException {
+        require(() -> ended || stopped);
+        return stoppedAt;
+    }
+
+    /** Returns what the run has thrown. */
+    synchronized @Nullable Throwable awaitEnd() throws InterruptedException {
+        require(() -> ended);
+        return failure;
+    }
+
+    /** Returns false if the run makes no step for so long, as when it waits for a lock. */
+    synchronized boolean awaitEndUnlessBlocked(long blockedNanos) throws InterruptedException {
+        for (int seen = -1; !ended && seen != steps && steps <= STEPS_MAX; ) {
+            seen = steps;
+            int before = steps;
+            await(() -> ended || steps != before, blockedNanos);
+        }
+        return ended;
+    }
+
+    private void require(BooleanSupplier condition) throws InterruptedException {
+        await(condition, TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
+        if (!condition.getAsBoolean()) {
+            crash();
+            throw new AssertionError("a run has not ended within " + TIMEOUT_SECONDS + " s, after " + steps
+                    + " steps: give it less data, and run the check outside a transaction");
+        }
+    }
+
+    private void await(BooleanSupplier condition, long nanos) throws InterruptedException {
+        long endNanos = System.nanoTime() + nanos;
+        while (!condition.getAsBoolean() && endNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+        }
+    }
+
+    synchronized int steps() {
+        return steps;
+    }
+
+    synchronized long longestStepNanos() {
+        return longestStepNanos;
+    }
+
+    synchronized List<Step> escapedWrites() {
+        return List.copyOf(escaped);
+    }
+}

@@ -1,0 +1,89 @@
+package io.mandate.testkit.job;
+
+import io.mandate.election.RunWork;
+import io.mandate.election.Term;
+import io.mandate.testkit.internal.StoppedTerm;
+import java.sql.Connection;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
+
+/**
+ * Checks that a job has its effect once, wherever its leader stops.
+ *
+ * <p>Each statement and each commit on an {@linkplain #observe(DataSource) observed} data source is a step. Before each
+ * step, and after the last one, the check pauses the leader, lets a successor run the same slot, wakes the leader, and
+ * runs your assertion. It does the same with a crash. The old leader still believes in its term, so only the database
+ * can refuse it.
+ *
+ * <p>Steps on other threads count for the run that is active, so nothing else may use these data sources meanwhile. A
+ * crash makes all further statements fail; unlike a real one, it lets {@code catch} and {@code finally} blocks run.
+ * This class is thread-safe, and runs one check at a time.
+ */
+public final class JobCheck {
+    /**
+     * What a check has tried.
+     *
+     * @param steps of one undisturbed run, including those of its guard
+     * @param trials the number of pauses and crashes
+     * @param waits in how many pauses the successor was blocked, as by the leader's locks, so that the leader woke
+     *     first
+     */
+    public record Report(int steps, int trials, int waits) {}
+
+    private final AtomicReference<@Nullable Instance> active = new AtomicReference<>();
+
+    /** Creates a check that observes no data source yet. */
+    public JobCheck() {}
+
+    /** Returns the data source that the job and its guard must use in place of the given one. */
+    public DataSource observe(DataSource dataSource) {
+        return ObservedConnection.proxyOf(DataSource.class, (self, method, arguments) -> {
+            Object result = ObservedConnection.forward(dataSource, method, arguments);
+            return result instanceof Connection connection ? observe(connection) : result;
+        });
+    }
+
+    /** Observes a connection that was just opened. This is for frameworks that wrap data sources themselves. */
+    public Connection observe(Connection connection) {
+        Instance own = Instance.ofThread();
+        Instance owner = own == null ? active.get() : own;
+        return owner == null ? connection : new ObservedConnection(connection, owner).proxy;
+    }
+
+    /**
+     * Runs the check with terms of the election {@code job-check}. No other election may write to the job's resources.
+     *
+     * @param job has at most 1,000 steps. Each trial gives it a new slot near the present time
+     * @param setUp brings your tables and mocks to their state before a run; it runs before each trial
+     * @param assertion throws unless the job has had its effect exactly once
+     * @throws AssertionError if the assertion fails, or no successor completes the run. The message names the step, and
+     *     the statements that have escaped the guard with their lines
+     */
+    public Report verify(RunWork job, Executable setUp, Executable assertion) {
+        return verify(
+                "checked", () -> StoppedTerm.of("job-check", "instance", Trials.nextMillis()), job, setUp, assertion);
+    }
+
+    /**
+     * Runs the check as {@link #verify(RunWork, Executable, Executable)} does, with the terms of your own election.
+     *
+     * @param name the name of the job
+     * @param terms returns a later term at each call, which may have ended
+     */
+    public synchronized Report verify(
+            String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
+        try {
+            Trials trials = new Trials(name, terms, job, setUp, assertion, active::set);
+            int steps = trials.runAll();
+            return new Report(steps, trials.count(), trials.waits());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("the check of job '" + name + "' was interrupted", interrupted);
+        } finally {
+            active.set(null);
+        }
+    }
+}

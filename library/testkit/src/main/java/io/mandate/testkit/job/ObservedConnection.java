@@ -1,0 +1,109 @@
+package io.mandate.testkit.job;
+
+import io.mandate.election.spi.jdbc.Callers;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the statements and commits of a connection to the instance that has opened it. */
+final class ObservedConnection {
+    final Connection proxy;
+    private final Connection real;
+    private final Instance owner;
+    private final List<Step> uncommitted = new ArrayList<>();
+
+    ObservedConnection(Connection real, Instance owner) {
+        this.real = real;
+        this.owner = owner;
+        this.proxy = proxyOf(Connection.class, (self, method, arguments) -> ofConnection(method, arguments));
+    }
+
+    private @Nullable Object ofConnection(Method method, Object @Nullable [] arguments) throws Throwable {
+        String name = method.getName();
+        Object first = arguments == null ? null : arguments[0];
+        boolean commits = name.equals("commit")
+                || (name.equals("setAutoCommit") && Boolean.TRUE.equals(first) && !uncommitted.isEmpty());
+        if (commits) {
+            step("COMMIT");
+        } else if (name.equals("rollback") && first == null) {
+            uncommitted.clear();
+        }
+        Object result = forward(real, method, arguments);
+        if (commits) {
+            committed();
+        }
+        return result instanceof Statement statement
+                ? proxyOf(method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : ""))
+                : result;
+    }
+
+    private InvocationHandler ofStatement(Statement statement, String prepared) {
+        StringJoiner batch = new StringJoiner("; ").setEmptyValue(prepared);
+        return (self, method, arguments) -> {
+            String name = method.getName();
+            String given = arguments != null && arguments[0] instanceof String sql ? sql : null;
+            if (name.equals("addBatch") && given != null) {
+                batch.add(given);
+            }
+            if (!name.startsWith("execute")) {
+                return name.equals("getConnection") ? proxy : forward(statement, method, arguments);
+            }
+            Step step = step(given == null ? batch.toString() : given);
+            Object result = forward(statement, method, arguments);
+            if (!Callers.isIdGenerator()) {
+                uncommitted.add(step);
+            }
+            if (real.getAutoCommit()) {
+                committed();
+            }
+            return result;
+        };
+    }
+
+    private Step step(String sql) throws SQLException, InterruptedException {
+        Step step = new Step(sql, Callers.inApplication());
+        try {
+            owner.before(step);
+        } catch (SQLException crashed) {
+            // The database does so for a client that has gone.
+            uncommitted.clear();
+            if (!real.getAutoCommit()) {
+                real.rollback();
+            }
+            throw crashed;
+        }
+        return step;
+    }
+
+    private void committed() {
+        if (uncommitted.stream().noneMatch(Step::recordsOperation)) {
+            owner.escaped(uncommitted.stream().filter(Step::writes).toList());
+        }
+        uncommitted.clear();
+    }
+
+    static <T> T proxyOf(Class<T> type, InvocationHandler calls) {
+        return type.cast(Proxy.newProxyInstance(
+                ObservedConnection.class.getClassLoader(),
+                new Class<?>[] {type},
+                (self, method, arguments) -> method.getName().equals("equals")
+                        ? self == arguments[0]
+                        : calls.invoke(self, method, arguments)));
+    }
+
+    static @Nullable Object forward(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException thrown) {
+            throw thrown.getTargetException();
+        }
+    }
+}

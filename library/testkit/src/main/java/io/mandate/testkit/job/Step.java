@@ -1,0 +1,33 @@
+package io.mandate.testkit.job;
+
+import java.util.regex.Pattern;
+
+/**
+ * A statement or a commit of a run.
+ *
+ * @param caller the place in the application that has caused it
+ */
+record Step(String sql, String caller) {
+    private static final int SHOWN_CHARS_MAX = 120;
+    private static final Pattern QUERY =
+            Pattern.compile("(?is)(\\s|/\\*.*?\\*/)*+(SELECT|SHOW|SET|SAVEPOINT|RELEASE|KILL)\\b");
+    private static final Pattern OF_GUARD = Pattern.compile("(?i)mandate_");
+    private static final Pattern RECORD = Pattern.compile("(?i)INSERT INTO \\S*mandate_operation");
+
+    /** Whether this looks like a write of the application. Only messages depend on the answer. */
+    boolean writes() {
+        return !QUERY.matcher(sql).lookingAt() && !OF_GUARD.matcher(sql).find();
+    }
+
+    /** Whether a guard records here that the transaction's work must not be repeated. */
+    boolean recordsOperation() {
+        return RECORD.matcher(sql).find();
+    }
+
+    @Override
+    public String toString() {
+        String line = sql.strip().replaceAll("\\s+", " ");
+        return "\"" + (line.length() > SHOWN_CHARS_MAX ? line.substring(0, SHOWN_CHARS_MAX) + "…" : line) + "\" in "
+                + caller;
+    }
+}

@@ -1,0 +1,109 @@
+package io.mandate.testkit.job;
+
+import static io.mandate.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.election.Election;
+import io.mandate.election.RunWork;
+import io.mandate.election.Schedule;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.job.JdbcJob;
+import io.mandate.testkit.InMemoryStore;
+import io.mandate.testkit.SimulatedStore;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcConnectionPool;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("integration")
+class JobCheckTest {
+    private static final String BILL = "INSERT INTO invoice VALUES (1)";
+
+    private final JobCheck check = new JobCheck();
+    private final DataSource database =
+            check.observe(JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", ""));
+
+    private static int update(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            return statement.executeUpdate(sql);
+        }
+    }
+
+    private int update(String sql) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            return update(connection, sql);
+        }
+    }
+
+    @BeforeEach
+    void createTables() throws SQLException {
+        update("CREATE TABLE invoice (customer INT); CREATE TABLE due (customer INT)");
+    }
+
+    private JobCheck.Report verify(RunWork job) {
+        return check.verify(
+                job,
+                () -> update("DELETE FROM due; INSERT INTO due VALUES (1)"),
+                () -> assertThat(update("DELETE FROM invoice")).isOne());
+    }
+
+    @Test
+    void aGuardedJobPassesAPauseAndACrashAtEachStep() {
+        JobCheck.Report report =
+                verify(JdbcJob.guarded("bill", database, (connection, slot) -> update(connection, BILL)));
+
+        assertThat(report.trials()).isEqualTo(2 * report.steps() + 1);
+    }
+
+    @Test
+    void aCheckOfTheTermIsNoGuard() {
+        assertThatThrownBy(() -> verify(run -> {
+                    run.term().requireValid(Duration.ZERO);
+                    update(BILL);
+                }))
+                .hasMessageContainingAll("is paused before step 1", "escaped: \"" + BILL);
+    }
+
+    @Test
+    void aFenceWithoutARecordLetsASuccessorRepeatTheWrite() {
+        JdbcGuard guard = JdbcGuard.on(database).resource("invoices").build();
+        guard.createTables();
+
+        assertThatThrownBy(() -> verify(run -> guard.update(run.term(), connection -> update(connection, BILL))))
+                .hasMessageContainingAll("wrong effect", "escaped: \"" + BILL);
+    }
+
+    @Test
+    void workThatOnlyACrashLosesIsFound() {
+        assertThatThrownBy(() -> verify(run -> {
+                    if (update("DELETE FROM due") == 1) {
+                        update(BILL);
+                    }
+                }))
+                .hasMessageContainingAll("crashes before step 2", "escaped: \"DELETE FROM due");
+    }
+
+    @Test
+    void aJobThatTheCheckCannotSeeDoesNotPass() {
+        assertThatThrownBy(() -> check.verify(run -> {}, () -> {}, () -> {})).hasMessageContaining("has 0 steps");
+    }
+
+    @Test
+    void oneCallSchedulesAGuardedJob() {
+        try (InMemoryStore store = SimulatedStore.inMemory();
+                Election election = Election.on(store).name("shop").join()) {
+            Schedule often = Schedule.fixedRate(Duration.ofMillis(100));
+            JdbcJob.start(election, "bill", often, database, (connection, slot) -> update(connection, BILL));
+
+            eventually("a slot is billed", () -> update("DELETE FROM invoice") > 0);
+            eventually("it is recorded", () -> update("DELETE FROM mandate_operation WHERE resource = 'job/bill'") > 0);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+package example.jobs;
+
+import org.springframework.data.jpa.repository.JpaRepository;
+
+interface Invoices extends JpaRepository<Invoice, Long> {}

@@ -1,0 +1,195 @@
+package example.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.mandate.election.Run;
+import io.mandate.election.job.Pieces;
+import io.mandate.spring.boot.CurrentTerm;
+import io.mandate.spring.boot.GuardedJob;
+import io.mandate.spring.boot.LeaderScheduled;
+import io.mandate.spring.boot.WithLock;
+import io.mandate.spring.boot.jdbc.TransactionalGuards;
+import io.mandate.spring.boot.test.AutoConfigureJobChecks;
+import io.mandate.spring.boot.test.JobChecks;
+import io.mandate.testkit.job.JobCheck;
+import jakarta.persistence.EntityManagerFactory;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** An application with JDBC, JPA and a second data source, whose jobs do what a test says. */
+final class Shop implements AutoCloseable {
+    @EnableAutoConfiguration
+    @AutoConfigureJobChecks
+    @Import({Jobs.class, Services.class})
+    static class Application {
+        @Bean
+        @Primary
+        HikariDataSource pool(@Value("${url}") String url) {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(url);
+            pool.setMinimumIdle(2);
+            return pool;
+        }
+
+        @Bean
+        DataSource second(@Value("${url}") String url) {
+            return new DriverManagerDataSource(url);
+        }
+
+        @Bean({"transactionManager", "jpa"})
+        @Primary
+        JpaTransactionManager jpa(EntityManagerFactory factory) {
+            return new JpaTransactionManager(factory);
+        }
+
+        @Bean
+        JdbcTransactionManager jdbc(HikariDataSource pool) {
+            return new JdbcTransactionManager(pool);
+        }
+    }
+
+    static class Jobs {
+        private static final Pieces AT_ONCE = (name, work) -> work.run();
+
+        volatile Consumer<Pieces> body = pieces -> {};
+
+        @Autowired
+        Services services;
+
+        @GuardedJob(name = "jpa", cron = "@daily")
+        void jpa() {
+            body.accept(AT_ONCE);
+        }
+
+        @GuardedJob(name = "jpa-pieces", cron = "@daily")
+        void jpaPieces(Pieces pieces) {
+            body.accept(pieces);
+        }
+
+        @GuardedJob(name = "jdbc", cron = "@daily", transactionManager = "jdbc")
+        void jdbc() {
+            body.accept(AT_ONCE);
+        }
+
+        @GuardedJob(name = "jdbc-pieces", cron = "@daily", transactionManager = "jdbc")
+        void jdbcPieces(Pieces pieces) {
+            body.accept(pieces);
+        }
+
+        @LeaderScheduled(name = "unguarded", cron = "@daily")
+        void unguarded() {
+            body.accept(AT_ONCE);
+        }
+
+        @LeaderScheduled(name = "run-once", cron = "@daily")
+        void runOnce(Run run) {
+            services.once(run, () -> body.accept(AT_ONCE));
+        }
+    }
+
+    static class Services {
+        @Autowired
+        TransactionalGuards guards;
+
+        @Transactional
+        public void once(Run run, Runnable work) {
+            guards.of(run.term().election()).runOnce(run.term(), run.operationId(), work);
+        }
+
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void apart(Runnable work) {
+            work.run();
+        }
+
+        @Transactional(propagation = Propagation.REQUIRES_NEW, readOnly = true)
+        public void reading(Runnable work) {
+            work.run();
+        }
+
+        @WithLock(name = "ledger")
+        public void lockedOnly(Runnable work) {
+            work.run();
+        }
+
+        @WithLock(name = "customer", key = "#p0")
+        public void locked(int customer, Runnable work) {
+            guards.of("customer-" + customer).fence(CurrentTerm.get());
+            work.run();
+        }
+    }
+
+    final ConfigurableApplicationContext context;
+    final JdbcTemplate jdbc;
+    final Invoices invoices;
+    final Services services;
+    private final AtomicLong ids = new AtomicLong();
+
+    Shop(Database database) {
+        context = new SpringApplicationBuilder(Application.class)
+                .properties(
+                        "url=" + database.create(),
+                        "spring.application.name=shop",
+                        "spring.jpa.hibernate.ddl-auto=update",
+                        "mandate.jobs.enabled=false",
+                        "mandate.ttl=1m",
+                        "logging.level.root=off",
+                        "logging.level.io.mandate.spring=warn")
+                .run();
+        jdbc = context.getBean(JdbcTemplate.class);
+        invoices = context.getBean(Invoices.class);
+        services = context.getBean(Services.class);
+    }
+
+    void insert(JdbcTemplate through, int customer) {
+        through.update("INSERT INTO invoice (id, customer) VALUES (?, ?)", ids.decrementAndGet(), customer);
+    }
+
+    void save(int customer) {
+        invoices.save(Invoice.to(customer));
+    }
+
+    void inTransaction(String manager, Propagation propagation, Runnable work) {
+        TransactionTemplate template =
+                new TransactionTemplate(context.getBean(manager, PlatformTransactionManager.class));
+        template.setPropagationBehavior(propagation.value());
+        template.executeWithoutResult(transaction -> work.run());
+    }
+
+    List<Integer> billed() {
+        return jdbc.queryForList("SELECT customer FROM invoice ORDER BY customer", Integer.class);
+    }
+
+    /** Checks that a job with this body bills each of the customers once. */
+    JobCheck.Report verify(String job, Consumer<Pieces> body, Integer... customers) {
+        return verify(job, body, () -> assertThat(billed()).containsExactly(customers));
+    }
+
+    JobCheck.Report verify(String job, Consumer<Pieces> body, Runnable assertion) {
+        context.getBean(Jobs.class).body = body;
+        return context.getBean(JobChecks.class).verify(job, () -> jdbc.update("DELETE FROM invoice"), assertion::run);
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+}
