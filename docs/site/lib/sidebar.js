@@ -5,7 +5,10 @@ const tutorials = pagesOf('start')('two-processes', 'spring-job', 'three-nodes')
 /** Each section lists beginnings of paths. A page goes to the longest that fits, and the empty one fits all. */
 const SECTIONS = [
     { text: 'Start', paths: ['README.md', ...tutorials, ...library('why-a-leader', 'migration'), 'UPGRADING.md'] },
-    { text: 'Library', paths: library('elections', 'take-over', 'run', 'schedules', 'partitions', '', 'spring/') },
+    {
+      text: 'Library',
+      paths: library('guarded-jobs', 'elections', 'take-over', 'run', 'schedules', 'partitions', '', 'spring/'),
+    },
     { text: 'Guards', paths: library('guards/index', 'guards/jdbc', 'guards/') },
     { text: 'Stores', paths: library('stores/index', 'stores/'), shut: true },
     { text: 'Server', paths: server('install', 'configuration', 'members', 'security', 'backup', 'upgrades', '') },
