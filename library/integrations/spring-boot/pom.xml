@@ -59,6 +59,11 @@
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
     <dependency>
+      <!-- Spring itself brings it only since Boot 3.2. -->
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-observation</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-store-jdbc</artifactId>
     </dependency>

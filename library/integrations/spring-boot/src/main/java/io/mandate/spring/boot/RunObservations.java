@@ -12,7 +12,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Observes the runs of a method as Spring observes those of {@code @Scheduled}, so the same dashboards and conventions
- * apply. Spring itself depends on Micrometer's observation API. Thread-safe.
+ * apply. Thread-safe.
  */
 record RunObservations(ObservationRegistry registry, Object bean, Method method) {
     /** Spring observes scheduled methods since Spring Boot 3.2. */
