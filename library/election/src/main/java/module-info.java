@@ -40,6 +40,8 @@ module io.mandate.election {
             io.mandate.testkit;
     exports io.mandate.election.internal.loop to
             io.mandate.testkit;
+    exports io.mandate.election.internal.origin to
+            io.mandate.testkit;
     exports io.mandate.election.internal.records to
             io.mandate.testkit;
     exports io.mandate.election.internal.runtime to

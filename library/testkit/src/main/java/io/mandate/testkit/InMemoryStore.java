@@ -21,6 +21,9 @@ import java.util.function.Supplier;
  *
  * <p>It implements the whole contract of {@link LeaseStore}. Responses and watch notifications arrive on a daemon
  * thread, which ends while the store is idle. This class is thread-safe.
+ *
+ * <p>Guards take a new store for the last one that was closed or has no candidates left, so tests with a store each can
+ * share a database. Its tokens begin anew. To test how guards refuse another store, create both before you use them.
  */
 public final class InMemoryStore extends PlantingForwards implements LeaseStore {
     /** The limit of open watches for each connection. A test that needs more has forgotten to close them. */
@@ -30,21 +33,23 @@ public final class InMemoryStore extends PlantingForwards implements LeaseStore 
             new StoreGuarantees("the in-memory store", StoreGuarantees.Expiry.STORE, 100, 1, true, true);
 
     private final RealTimeKeyspace keyspace;
+    private final boolean isFirstConnection;
     private final Set<Request<?>> underWay = ConcurrentHashMap.newKeySet();
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     InMemoryStore() {
-        this(new RealTimeKeyspace());
+        this(new RealTimeKeyspace(), true);
     }
 
-    private InMemoryStore(RealTimeKeyspace keyspace) {
+    private InMemoryStore(RealTimeKeyspace keyspace, boolean isFirstConnection) {
+        this.isFirstConnection = isFirstConnection;
         this.keyspace = keyspace;
     }
 
     /** Opens another connection to the same keys and leases. */
     public InMemoryStore connect() {
-        return new InMemoryStore(keyspace);
+        return new InMemoryStore(keyspace, false);
     }
 
     /** Makes the store violate its contract in the given way, to verify that a test detects the fault. */
@@ -74,7 +79,7 @@ public final class InMemoryStore extends PlantingForwards implements LeaseStore 
     @Override
     public CompletionStage<CasResult> compareAndSet(String key, long expectedVersion, String value, long leaseId) {
         RequestLimits.requireWrite(key, expectedVersion, value);
-        return ask(() -> keyspace.keys().compareAndSet(key, expectedVersion, value, leaseId, keyspace.nowNanos()));
+        return ask(() -> keyspace.compareAndSet(key, expectedVersion, value, leaseId));
     }
 
     @Override
@@ -168,6 +173,9 @@ public final class InMemoryStore extends PlantingForwards implements LeaseStore 
     @Override
     public void close() {
         closed = true;
+        if (isFirstConnection) {
+            keyspace.identity.close();
+        }
         watches.forEach(Watch::close);
         underWay.forEach(this::fail);
     }

@@ -72,6 +72,10 @@ final class MemoryKeyspace {
         return nextExpiryNanos;
     }
 
+    boolean hasLeasedKeys() {
+        return leases.values().stream().anyMatch(lease -> !lease.keys.isEmpty());
+    }
+
     boolean lives(long leaseId, long nowNanos) {
         expire(nowNanos);
         return leases.containsKey(leaseId);

@@ -1,5 +1,7 @@
 package io.mandate.testkit;
 
+import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseGrant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +20,7 @@ final class RealTimeKeyspace {
         made.setDaemon(true);
         return made;
     });
+    final StoreIdentity identity = new StoreIdentity();
     private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
     /** Confined to the thread. */
     private final MemoryKeyspace keyspace = new MemoryKeyspace(this::changed);
@@ -60,6 +63,15 @@ final class RealTimeKeyspace {
     }
 
     /** Runs on the thread. */
+    CasResult compareAndSet(String key, long expectedVersion, String value, long leaseId) {
+        if (expectedVersion == 0 && leaseId != 0) {
+            identity.campaigned();
+        }
+        return keyspace.compareAndSet(
+                key, expectedVersion, Origins.withCounterId(key, value, identity::id), leaseId, nowNanos());
+    }
+
+    /** Runs on the thread. */
     LeaseGrant grant(long ttlMillis) {
         LeaseGrant granted = keyspace.grant(ttlMillis, 0, nowNanos());
         lookAtExpiries();
@@ -92,6 +104,7 @@ final class RealTimeKeyspace {
     }
 
     private void changed(String key) {
+        identity.setHasCandidates(keyspace.hasLeasedKeys());
         for (Watcher watcher : watchers) {
             if (key.startsWith(watcher.prefix)) {
                 watcher.call();

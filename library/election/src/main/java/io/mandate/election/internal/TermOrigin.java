@@ -21,6 +21,12 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
     /** The largest id of a counter. It has 14 bits; 0 stands for an unknown counter. */
     public static final int COUNTER_MAX = 16_000;
 
+    /**
+     * The ids above {@link #COUNTER_MAX} up to this one are those of the test kit's in-memory stores. Their terms have
+     * no random bits, so that the store of a later test can issue the same terms again.
+     */
+    public static final int TEST_COUNTER_MAX = 16_256;
+
     public TermOrigin {
         formerElections = List.copyOf(formerElections);
     }
@@ -32,7 +38,8 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
 
     /** Returns a writer of this counter. Its low bits are at least 2, so it is neither of the constants of a fence. */
     public static long writer(int counter, long random) {
-        return (long) counter << TERM_BITS | 2 + Math.floorMod(random, (1L << TERM_BITS) - 2);
+        return (long) counter << TERM_BITS
+                | 2 + Math.floorMod(counter > COUNTER_MAX ? 0 : random, (1L << TERM_BITS) - 2);
     }
 
     /** Returns the id of a writer's counter; 0 if it is unknown. */

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 
 /**
  * The keys below {@value #PREFIX} of one store: the id of its own counter, and the moves of its elections. They share
@@ -68,6 +69,13 @@ public record Origins(int counter, long since, List<MoveRecord> moves) {
         return COUNTER_FORMAT + "\t" + counter + "\t" + firstToken;
     }
 
+    /** Returns a value that is about to be stored, with another id if it names the store's counter. */
+    public static String withCounterId(String key, String value, IntSupplier id) {
+        return key.equals(COUNTER_KEY)
+                ? value.replaceFirst("(?<=^" + COUNTER_FORMAT + "\t)\\d+", Integer.toString(id.getAsInt()))
+                : value;
+    }
+
     /** Whether the store's counter has an id, and begins at or below this token. */
     boolean covers(long token) {
         return counter != 0 && since <= token;
@@ -80,7 +88,7 @@ public record Origins(int counter, long since, List<MoveRecord> moves) {
             return fields.length < 3 || !fields[0].equals(COUNTER_FORMAT)
                     ? this
                     : new Origins(
-                            (int) MoveRecord.number(fields[1], TermOrigin.COUNTER_MAX),
+                            (int) MoveRecord.number(fields[1], TermOrigin.TEST_COUNTER_MAX),
                             Math.min(MoveRecord.number(fields[2], Long.MAX_VALUE), entry.creation()),
                             moves);
         } catch (NumberFormatException foreign) {

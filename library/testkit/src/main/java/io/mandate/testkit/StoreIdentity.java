@@ -1,0 +1,54 @@
+package io.mandate.testkit;
+
+import io.mandate.election.internal.TermOrigin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The id by which guards tell an in-memory store from others. Tests often share a database and have a new store each,
+ * so a store takes over the id of one whose use had ended when it was made. Stores that are used side by side keep
+ * different ids. Thread-safe.
+ */
+final class StoreIdentity {
+    private static final int IDS = TermOrigin.TEST_COUNTER_MAX - TermOrigin.COUNTER_MAX;
+    private static final AtomicLong MADE = new AtomicLong();
+
+    /** The last store with each id, the latest first. It also guards the ids. */
+    private static final List<StoreIdentity> HOLDERS = new ArrayList<>();
+
+    private final long number = MADE.incrementAndGet();
+    private volatile long madeAtLastCampaign;
+    private volatile boolean hasCandidates;
+    private volatile boolean closed;
+    private int id;
+
+    /** Notes a new key that has a lease. */
+    void campaigned() {
+        madeAtLastCampaign = MADE.get();
+    }
+
+    void setHasCandidates(boolean any) {
+        hasCandidates = any;
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    /** The first term of the store decides it. */
+    int id() {
+        synchronized (HOLDERS) {
+            if (id == 0) {
+                StoreIdentity ended = HOLDERS.stream()
+                        .filter(other -> other.madeAtLastCampaign < number && (other.closed || !other.hasCandidates))
+                        .findFirst()
+                        .orElse(HOLDERS.size() == IDS ? HOLDERS.get(IDS - 1) : null);
+                id = ended == null ? TermOrigin.COUNTER_MAX + 1 + HOLDERS.size() : ended.id;
+                HOLDERS.remove(ended);
+                HOLDERS.add(0, this);
+            }
+            return id;
+        }
+    }
+}
