@@ -1,8 +1,10 @@
 package example.jobs;
 
 import io.mandate.fixtures.MySqlProcess;
+import io.mandate.fixtures.PgBouncer;
 import io.mandate.fixtures.ServedStore;
 import java.io.IOException;
+import java.net.URI;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.UUID;
@@ -14,7 +16,8 @@ enum Database {
     H2,
     POSTGRESQL,
     MYSQL,
-    MARIADB;
+    MARIADB,
+    PGBOUNCER;
 
     private static final Map<Database, String> SERVERS = new EnumMap<>(Database.class);
 
@@ -34,10 +37,19 @@ enum Database {
             return switch (this) {
                 case MYSQL -> MySqlProcess.startMySql();
                 case MARIADB -> MySqlProcess.startMariaDb();
+                case PGBOUNCER -> pooler();
                 default -> ServedStore.postgres().address();
             };
         } catch (IOException | InterruptedException failure) {
             throw new IllegalStateException(this + " has not started", failure);
         }
+    }
+
+    private static String pooler() throws IOException {
+        String direct = SERVERS.computeIfAbsent(POSTGRESQL, Database::start);
+        PgBouncer pooler =
+                new PgBouncer(URI.create(direct.substring("jdbc:".length())).getPort());
+        Runtime.getRuntime().addShutdownHook(new Thread(pooler::close));
+        return pooler.url("postgres");
     }
 }

@@ -50,9 +50,7 @@ class GeneratedProgramsTest {
                     waits += report.waits();
                 } catch (AssertionError failed) {
                     finding = failed.getMessage();
-                    verdict = failed.getCause() instanceof UnguardedWriteException
-                            ? Verdict.REFUSED
-                            : Verdict.FOUND_BY_CHECK;
+                    verdict = failed.getCause() instanceof UnguardedWriteException ? Verdict.REFUSED : Verdict.LOGGED;
                     assertThat(finding)
                             .as("%s", program)
                             .containsPattern("(?i)\"insert into invoice.*\" in example.jobs.Shop");

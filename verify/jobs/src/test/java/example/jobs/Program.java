@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -22,8 +23,8 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
     enum Verdict {
         HOLDS,
         REFUSED,
-        /** The job cannot see the write, but the check names it. */
-        FOUND_BY_CHECK
+        /** The job only logs the write, because it cannot be sure of it. The check names it. */
+        LOGGED
     }
 
     enum Route {
@@ -37,7 +38,9 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
         AFTER_COMMIT(Verdict.REFUSED),
         OWN_CONNECTION(Verdict.REFUSED),
         SECOND_DATA_SOURCE(Verdict.REFUSED),
-        OTHER_THREAD(Verdict.FOUND_BY_CHECK);
+        OTHER_THREAD(Verdict.LOGGED),
+        SPRINGS_EXECUTOR(Verdict.REFUSED),
+        ASYNC(Verdict.REFUSED);
 
         final Verdict expected;
 
@@ -121,6 +124,11 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
             case OTHER_THREAD ->
                 CompletableFuture.runAsync(bill, task -> new Thread(task).start())
                         .join();
+            case SPRINGS_EXECUTOR ->
+                CompletableFuture.runAsync(
+                                () -> bill(shop, 2), shop.context.getBean("applicationTaskExecutor", Executor.class))
+                        .join();
+            case ASYNC -> shop.services.saveLater(shop, jpa, 2).join();
             default -> shop.inTransaction(manager(), Propagation.valueOf(route.name()), bill);
         }
     }

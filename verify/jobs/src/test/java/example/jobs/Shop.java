@@ -1,6 +1,7 @@
 package example.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.Run;
@@ -15,6 +16,9 @@ import io.mandate.spring.boot.test.JobChecks;
 import io.mandate.testkit.job.JobCheck;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -30,6 +34,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -38,6 +44,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** An application with JDBC, JPA and a second data source, whose jobs do what a test says. */
 final class Shop implements AutoCloseable {
     @EnableAutoConfiguration
+    @EnableAsync
     @AutoConfigureJobChecks
     @Import({Jobs.class, Services.class})
     static class Application {
@@ -95,6 +102,11 @@ final class Shop implements AutoCloseable {
             body.accept(pieces);
         }
 
+        @GuardedJob(name = "own-task", cron = "@daily")
+        void ownTask() {
+            body.accept((name, work) -> work.run());
+        }
+
         @LeaderScheduled(name = "unguarded", cron = "@daily")
         void unguarded() {
             body.accept(AT_ONCE);
@@ -125,6 +137,16 @@ final class Shop implements AutoCloseable {
             work.run();
         }
 
+        @Async
+        public CompletableFuture<Void> saveLater(Shop shop, boolean jpa, int customer) {
+            if (jpa) {
+                shop.save(customer);
+            } else {
+                shop.insert(shop.jdbc, customer);
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+
         @WithLock(name = "ledger")
         public void lockedOnly(Runnable work) {
             work.run();
@@ -141,9 +163,14 @@ final class Shop implements AutoCloseable {
     final JdbcTemplate jdbc;
     final Invoices invoices;
     final Services services;
+
+    /** Its thread is older than any run. */
+    final ExecutorService pool = Executors.newSingleThreadExecutor();
+
     private final AtomicLong ids = new AtomicLong();
 
     Shop(Database database) {
+        pool.execute(() -> {});
         context = new SpringApplicationBuilder(Application.class)
                 .properties(
                         "url=" + database.create(),
@@ -152,6 +179,7 @@ final class Shop implements AutoCloseable {
                         "mandate.jobs.enabled=false",
                         "mandate.ttl=1m",
                         "logging.level.root=off",
+                        "logging.level.io.mandate.election.job=warn",
                         "logging.level.io.mandate.spring=warn")
                 .run();
         jdbc = context.getBean(JdbcTemplate.class);
@@ -188,8 +216,19 @@ final class Shop implements AutoCloseable {
         return context.getBean(JobChecks.class).verify(job, () -> jdbc.update("DELETE FROM invoice"), assertion::run);
     }
 
+    /** Runs the body once without a fault. Returns what the run has thrown, or null. */
+    Throwable run(String job, Consumer<Pieces> body) {
+        RuntimeException enough = new IllegalStateException();
+        Throwable cause = catchThrowable(() -> verify(job, body, () -> {
+                    throw enough;
+                }))
+                .getCause();
+        return cause == enough ? null : cause;
+    }
+
     @Override
     public void close() {
+        pool.shutdown();
         context.close();
     }
 }

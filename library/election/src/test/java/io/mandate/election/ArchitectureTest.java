@@ -114,10 +114,11 @@ class ArchitectureTest {
             .layer("guarded jobs")
             .definedBy("io.mandate.election.job")
             .whereLayer("guarded jobs")
-            .mayOnlyAccessLayers("facades", "guard", "loan", "guard types", "drivers' answers", "values")
+            .mayOnlyAccessLayers("facades", "guard", "loan", "sql", "guard types", "drivers' answers", "values")
             .whereLayer("spi")
             .mayOnlyAccessLayers(
                     "facades",
+                    "sql",
                     "guard types",
                     "job",
                     "loop",

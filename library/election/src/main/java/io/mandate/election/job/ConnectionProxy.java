@@ -1,9 +1,7 @@
 package io.mandate.election.job;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
+import io.mandate.election.internal.Proxies;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -12,12 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports the statements and the transactions of a connection to a {@link RunConnection}, to which it unwraps. */
 final class ConnectionProxy {
-    @FunctionalInterface
-    private interface Calls {
-        @Nullable
-        Object call(Method method, Object[] arguments) throws Exception;
-    }
-
     final Connection proxy;
     private final Connection real;
     private final RunConnection rules;
@@ -25,7 +17,7 @@ final class ConnectionProxy {
     ConnectionProxy(Connection real, RunConnection rules) {
         this.real = real;
         this.rules = rules;
-        this.proxy = proxyOf(Connection.class, this::ofConnection);
+        this.proxy = Proxies.of(Connection.class, this::ofConnection);
     }
 
     private @Nullable Object ofConnection(Method method, Object[] arguments) throws Exception {
@@ -33,7 +25,7 @@ final class ConnectionProxy {
         Object first = arguments.length == 0 ? null : arguments[0];
         if (name.equals("commit") || (name.equals("setAutoCommit") && Boolean.TRUE.equals(first))) {
             rules.beforeCommit();
-            forward(real, method, arguments);
+            Proxies.forward(real, method, arguments);
             rules.transactionEnded();
             return null;
         } else if (name.equals("rollback") && first == null) {
@@ -50,14 +42,14 @@ final class ConnectionProxy {
             // A rollback to the savepoint would undo a fence that came later.
             rules.beforeStatement("SAVEPOINT");
         }
-        Object result = RunFence.unwatched(() -> forward(real, method, arguments));
+        Object result = RunFence.unwatched(() -> Proxies.forward(real, method, arguments));
         return result instanceof Statement statement
-                ? proxyOf(method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : null))
+                ? Proxies.of(method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : null))
                 : result;
     }
 
     /** Checks each text when it is executed, because a statement can outlive the transaction that has prepared it. */
-    private Calls ofStatement(Statement statement, @Nullable String prepared) {
+    private Proxies.Calls ofStatement(Statement statement, @Nullable String prepared) {
         List<String> batch = new ArrayList<>();
         return (method, arguments) -> {
             String name = method.getName();
@@ -77,28 +69,7 @@ final class ConnectionProxy {
                     batch.clear();
                 }
             }
-            return forward(statement, method, arguments);
+            return Proxies.forward(statement, method, arguments);
         };
-    }
-
-    private static <T> T proxyOf(Class<T> type, Calls calls) {
-        InvocationHandler handler = (self, method, arguments) -> switch (method.getName()) {
-            case "equals" -> self == arguments[0];
-            case "hashCode" -> System.identityHashCode(self);
-            default -> calls.call(method, arguments == null ? new Object[0] : arguments);
-        };
-        return type.cast(
-                Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(), new Class<?>[] {type}, handler));
-    }
-
-    private static Object forward(Object target, Method method, Object[] arguments) throws Exception {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException thrown) {
-            if (thrown.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw thrown.getCause() instanceof Exception failure ? failure : thrown;
-        }
     }
 }

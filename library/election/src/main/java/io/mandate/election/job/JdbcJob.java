@@ -6,7 +6,11 @@ import io.mandate.election.LeaderSchedule;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.RunWork;
 import io.mandate.election.Schedule;
+import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.internal.Proxies;
+import io.mandate.election.internal.sql.Transaction;
+import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.time.Instant;
 import java.util.Objects;
@@ -18,16 +22,46 @@ public final class JdbcJob {
     @FunctionalInterface
     public interface Work {
         /**
-         * Does the work in the transaction of the given connection. Writes on other connections are not guarded.
+         * Does the work in the transaction of the given connection.
          *
-         * @param connection the {@linkplain JdbcGuard lent connection}, which the job commits
+         * @param connection which the job commits and closes
          * @param slot when the run was due
          * @throws Exception if the run fails; its transaction is rolled back
          */
         void run(Connection connection, Instant slot) throws Exception;
     }
 
+    /** The work of one slot of a long job. */
+    @FunctionalInterface
+    public interface WorkInPieces {
+        /** Does the work outside any transaction, and writes within pieces. */
+        void run(JdbcPieces pieces, Instant slot) throws Exception;
+    }
+
+    /** {@link Pieces} whose work gets the connection of its transaction. */
+    @FunctionalInterface
+    public interface JdbcPieces {
+        /** As {@link Pieces#once}. A checked exception becomes the cause of a guard's exception. */
+        void once(String name, GuardedAction<Connection> work);
+    }
+
     private JdbcJob() {}
+
+    /**
+     * Returns a data source on which a job's writes outside its transaction throw an {@link UnguardedWriteException}.
+     * Use it throughout the application. For all other work it behaves as the given one does.
+     */
+    public static WatchedDataSource watch(DataSource dataSource) {
+        if (dataSource instanceof WatchedDataSource watched) {
+            return watched;
+        }
+        return Proxies.of(WatchedDataSource.class, (method, arguments) -> switch (method.getName()) {
+            case "unwatched" -> dataSource;
+            case "getConnection" ->
+                GuardedRuns.connect(dataSource, () -> (Connection) Proxies.forward(dataSource, method, arguments));
+            default -> Proxies.forward(dataSource, method, arguments);
+        });
+    }
 
     /**
      * Starts a job whose writes commit once for each slot, and creates the guard's tables if they are missing. Runs
@@ -40,11 +74,21 @@ public final class JdbcJob {
      */
     public static LeaderSchedule start(
             Election election, String name, Schedule schedule, DataSource dataSource, Work work) {
+        return start(election, name, schedule, guarded(name, dataSource, work));
+    }
+
+    private static LeaderSchedule start(Election election, String name, Schedule schedule, RunWork work) {
         return election.schedule(schedule)
                 .name(name)
                 .missedRuns(MissedRuns.CATCH_UP)
                 .failedRuns(FailedRuns.RETRY)
-                .startRuns(guarded(name, dataSource, work));
+                .startRuns(work);
+    }
+
+    /** As {@link #start}, for a long job that commits in {@link Pieces}. */
+    public static LeaderSchedule startInPieces(
+            Election election, String name, Schedule schedule, DataSource dataSource, WorkInPieces work) {
+        return start(election, name, schedule, guardedInPieces(name, dataSource, work));
     }
 
     /**
@@ -53,11 +97,26 @@ public final class JdbcJob {
      */
     public static RunWork guarded(String name, DataSource dataSource, Work work) {
         Objects.requireNonNull(work, "work");
-        JdbcGuard guard = GuardedRuns.guardOf(name, JdbcGuard.on(dataSource));
+        GuardedRuns runs = runsOf(name, watch(dataSource));
+        return run -> runs.wholeOnConnection(run, connection -> work.run(connection, run.slot()));
+    }
+
+    /** As {@link #guarded}, for {@link #startInPieces}. */
+    public static RunWork guardedInPieces(String name, DataSource dataSource, WorkInPieces work) {
+        Objects.requireNonNull(work, "work");
+        GuardedRuns runs = runsOf(name, watch(dataSource));
+        return run -> runs.inPiecesOnConnections(run, pieces -> work.run(pieces::onConnection, run.slot()));
+    }
+
+    private static GuardedRuns runsOf(String name, WatchedDataSource dataSource) {
+        JdbcGuard guard = GuardedRuns.guardOf(name, JdbcGuard.on(dataSource.unwatched()));
         guard.createTables();
-        return run -> guard.once(run.term(), run.operationId(), connection -> {
-            work.run(connection, run.slot());
-            return "";
-        });
+        GuardedRuns.Transactions transactions = work -> {
+            try (Transaction transaction = Transaction.begin(dataSource, null)) {
+                work.run(transaction.connection());
+                transaction.commit();
+            }
+        };
+        return new GuardedRuns(guard, dataSource, transactions, null);
     }
 }

@@ -2,7 +2,9 @@ package io.mandate.election.job;
 
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.jdbc.FencedTransaction;
+import io.mandate.election.internal.loan.HiddenCommits;
 import io.mandate.election.internal.loan.SqlText;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.Callers;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,10 +21,21 @@ final class RunConnection {
     private static final String OR_DECLARE =
             ". If the write may happen twice, as in an audit log, put Unguarded.run(…) around it and its transaction";
 
+    private static final CallerWarning COMMITTED = new CallerWarning(
+            RunConnection.class,
+            "job-has-committed-early",
+            "this call or an earlier one has committed, so writes can be lost or happen twice",
+            "remove COMMIT and DDL from the procedure");
+
     private final RunFence fence;
     private final Connection real;
     private final boolean isOfJobsDatabase;
+
+    /** Null on the thread of the run. */
+    private final OtherThreads.@Nullable Work elsewhere;
+
     private @Nullable FencedTransaction fenced;
+    private HiddenCommits hiddenCommits;
     private boolean readOnly;
     private boolean inOperation;
     private boolean rollbackOnly;
@@ -31,6 +44,17 @@ final class RunConnection {
         this.fence = fence;
         this.real = real;
         this.isOfJobsDatabase = source == fence.dataSource;
+        this.elsewhere = null;
+        this.hiddenCommits = new HiddenCommits(real);
+    }
+
+    /** A connection of another thread is never fenced. */
+    RunConnection(OtherThreads.Work elsewhere, Connection real) {
+        this.fence = elsewhere.run();
+        this.real = real;
+        this.isOfJobsDatabase = false;
+        this.elsewhere = elsewhere;
+        this.hiddenCommits = new HiddenCommits(real);
     }
 
     /** Fences the transaction, and runs work in it unless an operation with this id has committed. */
@@ -52,13 +76,19 @@ final class RunConnection {
     }
 
     void beforeStatement(String sql) throws Exception {
+        if (elsewhere != null) {
+            if (!Unguarded.isDeclared() && writes(sql)) {
+                elsewhere.beforeWrite(SqlText.beginning(sql));
+            }
+            return;
+        }
         if (fenced == null && (fence.isOver() || Unguarded.isDeclared())) {
             return;
         }
-        if (fenced == null && !(readOnly && SqlText.onlyReads(sql)) && isFencedAtFirstUse()) {
+        if (fenced == null && !(readOnly && SqlText.onlyReads(sql, real)) && isFencedAtFirstUse()) {
             fenced = fence.enter(real);
         }
-        if (fenced == null && !SqlText.onlyReads(sql) && !Callers.isIdGenerator()) {
+        if (fenced == null && writes(sql)) {
             throw fence.refuse(SqlText.beginning(sql), whyUnguarded() + OR_DECLARE);
         }
         if (fenced != null && SqlText.endsTransaction(sql, real)) {
@@ -67,6 +97,13 @@ final class RunConnection {
                     "on this database it ends the guarded transaction. Run it in a job without a guard, or use"
                             + " a statement that does not commit, such as DELETE or DROP TEMPORARY TABLE");
         }
+        if (fenced != null) {
+            hiddenCommits.beforeStatement(sql);
+        }
+    }
+
+    private boolean writes(String sql) throws SQLException {
+        return !SqlText.onlyReads(sql, real) && !Callers.isIdGenerator();
     }
 
     private boolean isFencedAtFirstUse() throws SQLException {
@@ -99,6 +136,10 @@ final class RunConnection {
             }
             rollbackOnly = true;
             fence.confirm(fenced);
+            // A failure would only make the retry repeat what has committed.
+            hiddenCommits
+                    .find()
+                    .ifPresent(sql -> COMMITTED.log("job=" + fence.run.job() + " statement=\"" + sql + "\""));
         } catch (SQLException | RuntimeException refused) {
             try {
                 rollBack();
@@ -112,12 +153,22 @@ final class RunConnection {
     void rollBack() throws SQLException {
         requireOutsideOperation("rollback");
         rollbackOnly = fenced != null;
-        real.rollback();
+        try {
+            real.rollback();
+        } catch (SQLException lost) {
+            if (fenced != null) {
+                fence.lostSession();
+            }
+            throw lost;
+        }
         transactionEnded();
     }
 
-    /** Rolls back first, because some drivers and pools commit at the close. */
+    /** Rolls back first, because some drivers and pools commit at the close. The work itself closes nothing. */
     void close() throws SQLException {
+        if (inOperation && !real.isClosed()) {
+            return;
+        }
         try (real) {
             if (fenced != null && !real.isClosed()) {
                 real.rollback();
@@ -130,6 +181,7 @@ final class RunConnection {
     void transactionEnded() {
         if (fenced != null) {
             fence.release();
+            hiddenCommits = new HiddenCommits(real);
         }
         fenced = null;
         rollbackOnly = false;

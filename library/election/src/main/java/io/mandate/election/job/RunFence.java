@@ -4,6 +4,7 @@ import io.mandate.election.Run;
 import io.mandate.election.guard.jdbc.FencedTransaction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.spi.jdbc.Callers;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,16 +16,24 @@ import org.jspecify.annotations.Nullable;
 final class RunFence {
     private static final ThreadLocal<@Nullable RunFence> CURRENT = new ThreadLocal<>();
 
+    /** How long the tasks of a failed run stay refused. One that lasts longer may serve others by then. */
+    private static final Duration AFTERMATH = Duration.ofMinutes(1);
+
     final Run run;
+    final @Nullable Method method;
     final DataSource dataSource;
     final boolean inPieces;
     private final JdbcGuard guard;
     private volatile boolean held;
     private volatile boolean inPiece;
     private volatile boolean over;
+    private volatile @Nullable Long failedNanos;
+    private volatile boolean sessionLost;
+    private volatile boolean fenceFailed;
     private volatile @Nullable UnguardedWriteException refusal;
 
-    RunFence(Run run, JdbcGuard guard, DataSource dataSource, boolean inPieces) {
+    RunFence(Run run, JdbcGuard guard, DataSource dataSource, @Nullable Method method, boolean inPieces) {
+        this.method = method;
         this.run = run;
         this.guard = guard;
         this.dataSource = dataSource;
@@ -70,14 +79,47 @@ final class RunFence {
         return inPieces && !inPiece && !held;
     }
 
+    /** False in the listeners after a commit, and after the run. */
+    boolean canStillFail() {
+        return !over && (held || isBetweenPieces());
+    }
+
+    void failed() {
+        failedNanos = System.nanoTime();
+    }
+
+    boolean hasJustFailed() {
+        Long failed = failedNanos;
+        return failed != null && System.nanoTime() - failed < AFTERMATH.toNanos();
+    }
+
     boolean isHeld() {
         return held;
     }
 
     FencedTransaction enter(Connection connection) throws Exception {
-        FencedTransaction fenced = unwatched(() -> guard.enter(run.term(), connection));
-        held = true;
-        return fenced;
+        try {
+            FencedTransaction fenced = unwatched(() -> guard.enter(run.term(), connection));
+            held = true;
+            return fenced;
+        } catch (SQLException failure) {
+            fenceFailed = true;
+            throw failure;
+        }
+    }
+
+    /** Notes that a fenced transaction has lost its session. */
+    void lostSession() {
+        sessionLost = true;
+    }
+
+    boolean hasLostSession() {
+        return sessionLost;
+    }
+
+    /** Whether the database has failed in a way that the job's work has not caused. */
+    boolean wasHindered() {
+        return sessionLost || fenceFailed;
     }
 
     /** Throws unless the transaction may commit. */
@@ -97,6 +139,7 @@ final class RunFence {
                 "job '" + run.job() + "' may not run \"" + statement + "\" in " + Callers.inApplication() + ": " + why);
         if (refusal == null) {
             refusal = refused;
+            failed();
         }
         return refused;
     }

@@ -3,6 +3,8 @@ package io.mandate.election.job;
 import io.mandate.election.Run;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.GuardedAction;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RunPieces implements Pieces {
     @FunctionalInterface
     interface Operations {
-        void once(String operationId, Runnable work) throws Exception;
+        void once(String operationId, GuardedAction<Connection> work) throws Exception;
     }
 
     private final RunFence fence;
@@ -29,6 +31,10 @@ final class RunPieces implements Pieces {
 
     @Override
     public void once(String name, Runnable work) {
+        onConnection(name, connection -> work.run());
+    }
+
+    void onConnection(String name, GuardedAction<Connection> work) {
         Run run = fence.run;
         if (RunFence.current() != fence) {
             throw fence.refuse("piece " + name, "this is not the thread of its run. Run the pieces one by one");
@@ -50,7 +56,7 @@ final class RunPieces implements Pieces {
         }
     }
 
-    private void commit(String operationId, Runnable work) throws Exception {
+    private void commit(String operationId, GuardedAction<Connection> work) throws Exception {
         fence.setInPiece(true);
         try {
             operations.once(operationId, work);

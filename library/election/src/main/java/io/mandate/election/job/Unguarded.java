@@ -1,5 +1,7 @@
 package io.mandate.election.job;
 
+import java.util.concurrent.Callable;
+
 /**
  * Declares that writes leave the guarded transaction on purpose, as those of an audit log do. Such writes can happen
  * twice, and a replaced leader can make them. Writes that join the guarded transaction stay guarded.
@@ -18,6 +20,16 @@ public final class Unguarded {
         DECLARED.set(true);
         try {
             work.run();
+        } finally {
+            DECLARED.set(before);
+        }
+    }
+
+    static <T> T call(Callable<T> work) throws Exception {
+        boolean before = DECLARED.get();
+        DECLARED.set(true);
+        try {
+            return work.call();
         } finally {
             DECLARED.set(before);
         }

@@ -2,6 +2,7 @@ package io.mandate.testkit.job;
 
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
+import io.mandate.election.internal.Proxies;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.sql.Connection;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,8 +41,8 @@ public final class JobCheck {
 
     /** Returns the data source that the job and its guard must use in place of the given one. */
     public DataSource observe(DataSource dataSource) {
-        return ObservedConnection.proxyOf(DataSource.class, (self, method, arguments) -> {
-            Object result = ObservedConnection.forward(dataSource, method, arguments);
+        return Proxies.of(DataSource.class, (method, arguments) -> {
+            Object result = Proxies.forward(dataSource, method, arguments);
             return result instanceof Connection connection ? observe(connection) : result;
         });
     }

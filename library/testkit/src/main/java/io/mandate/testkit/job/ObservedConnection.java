@@ -1,10 +1,8 @@
 package io.mandate.testkit.job;
 
+import io.mandate.election.internal.Proxies;
 import io.mandate.election.spi.jdbc.Callers;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -23,12 +21,12 @@ final class ObservedConnection {
     ObservedConnection(Connection real, Instance owner) {
         this.real = real;
         this.owner = owner;
-        this.proxy = proxyOf(Connection.class, (self, method, arguments) -> ofConnection(method, arguments));
+        this.proxy = Proxies.of(Connection.class, this::ofConnection);
     }
 
-    private @Nullable Object ofConnection(Method method, Object @Nullable [] arguments) throws Throwable {
+    private @Nullable Object ofConnection(Method method, Object[] arguments) throws Exception {
         String name = method.getName();
-        Object first = arguments == null ? null : arguments[0];
+        Object first = arguments.length == 0 ? null : arguments[0];
         boolean commits = name.equals("commit")
                 || (name.equals("setAutoCommit") && Boolean.TRUE.equals(first) && !uncommitted.isEmpty());
         if (commits) {
@@ -36,28 +34,28 @@ final class ObservedConnection {
         } else if (name.equals("rollback") && first == null) {
             uncommitted.clear();
         }
-        Object result = forward(real, method, arguments);
+        Object result = Proxies.forward(real, method, arguments);
         if (commits) {
             committed();
         }
         return result instanceof Statement statement
-                ? proxyOf(method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : ""))
+                ? Proxies.of(method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : ""))
                 : result;
     }
 
-    private InvocationHandler ofStatement(Statement statement, String prepared) {
+    private Proxies.Calls ofStatement(Statement statement, String prepared) {
         StringJoiner batch = new StringJoiner("; ").setEmptyValue(prepared);
-        return (self, method, arguments) -> {
+        return (method, arguments) -> {
             String name = method.getName();
-            String given = arguments != null && arguments[0] instanceof String sql ? sql : null;
+            String given = arguments.length > 0 && arguments[0] instanceof String sql ? sql : null;
             if (name.equals("addBatch") && given != null) {
                 batch.add(given);
             }
             if (!name.startsWith("execute")) {
-                return name.equals("getConnection") ? proxy : forward(statement, method, arguments);
+                return name.equals("getConnection") ? proxy : Proxies.forward(statement, method, arguments);
             }
             Step step = step(given == null ? batch.toString() : given);
-            Object result = forward(statement, method, arguments);
+            Object result = Proxies.forward(statement, method, arguments);
             if (!Callers.isIdGenerator()) {
                 uncommitted.add(step);
             }
@@ -88,22 +86,5 @@ final class ObservedConnection {
             owner.escaped(uncommitted.stream().filter(Step::writes).toList());
         }
         uncommitted.clear();
-    }
-
-    static <T> T proxyOf(Class<T> type, InvocationHandler calls) {
-        return type.cast(Proxy.newProxyInstance(
-                ObservedConnection.class.getClassLoader(),
-                new Class<?>[] {type},
-                (self, method, arguments) -> method.getName().equals("equals")
-                        ? self == arguments[0]
-                        : calls.invoke(self, method, arguments)));
-    }
-
-    static @Nullable Object forward(Object target, Method method, Object @Nullable [] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException thrown) {
-            throw thrown.getTargetException();
-        }
     }
 }

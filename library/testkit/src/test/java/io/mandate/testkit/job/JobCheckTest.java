@@ -9,13 +9,21 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Schedule;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.job.JdbcJob;
+import io.mandate.election.job.UnguardedWriteException;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
+import io.mandate.testkit.time.VirtualExecutor;
+import io.mandate.testkit.time.VirtualScheduler;
+import io.mandate.testkit.time.VirtualTime;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,5 +113,74 @@ class JobCheckTest {
             eventually("a slot is billed", () -> update("DELETE FROM invoice") > 0);
             eventually("it is recorded", () -> update("DELETE FROM mandate_operation WHERE resource = 'job/bill'") > 0);
         }
+    }
+
+    @Test
+    void aJobInPiecesPassesToo() {
+        RunWork job = JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> {
+            pieces.once("bill", connection -> update(connection, BILL));
+            pieces.once("settle", connection -> {
+                try (connection) {
+                    assertThat(update(connection, "DELETE FROM due")).isOne();
+                }
+            });
+        });
+
+        assertThat(verify(job).trials()).isGreaterThan(10);
+    }
+
+    @Test
+    void aWatchedDataSourceRefusesAWriteOnAnotherConnection() {
+        DataSource watched = JdbcJob.watch(database);
+
+        assertThatThrownBy(() -> verify(JdbcJob.guarded("bill", watched, (guarded, slot) -> {
+                    try (Connection other = watched.getConnection()) {
+                        update(other, BILL);
+                    }
+                })))
+                .hasCauseInstanceOf(UnguardedWriteException.class);
+    }
+
+    @Test
+    void aSlotOutlastsAnOutageOfTheDatabaseButNotAFaultOfItsWork() {
+        List<Instant> slots = new CopyOnWriteArrayList<>();
+        try (InMemoryStore store = SimulatedStore.inMemory();
+                Election election = Election.on(store)
+                        .name("shop")
+                        .ttl(Duration.ofMinutes(1))
+                        .join()) {
+            JdbcJob.start(
+                    election, "bill", Schedule.fixedRate(Duration.ofMillis(100)), database, (connection, slot) -> {
+                        slots.add(slot);
+                        throw new SQLException("failed", slots.size() == 1 ? "08006" : "23505");
+                    });
+            eventually("three runs have failed", () -> slots.size() >= 3);
+        }
+
+        assertThat(slots.get(1)).isEqualTo(slots.get(0)).isBefore(slots.get(2));
+    }
+
+    /** The store is in the job's database, so the failure cannot be recorded before the term ends. */
+    @Test
+    void aFailedSlotIsRepeatedAlthoughItsFailureWasNeverStored() {
+        VirtualTime time = new VirtualTime();
+        SimulatedStore store = new SimulatedStore(time, 1);
+        VirtualScheduler process = new VirtualScheduler(time, "host");
+        Election election = process.election(store.client(process), 1)
+                .executor(new VirtualExecutor(process))
+                .name("shop")
+                .join();
+        List<Instant> slots = new ArrayList<>();
+        JdbcJob.start(election, "bill", Schedule.fixedRate(Duration.ofSeconds(2)), database, (connection, slot) -> {
+            slots.add(slot);
+            if (slots.size() == 1) {
+                store.goAway(Duration.ofSeconds(12));
+                throw new SQLException("failed", "08006");
+            }
+        });
+
+        time.runFor(Duration.ofMinutes(1));
+
+        assertThat(slots.get(1)).isEqualTo(slots.get(0));
     }
 }

@@ -212,6 +212,15 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         fence.advance(connection, term);
     }
 
+    /**
+     * Returns the name of the resource.
+     *
+     * @since 0.1
+     */
+    public String resource() {
+        return options.resource();
+    }
+
     /** Deletes the expired fences of all resources now. Writes start that by themselves, in the background. */
     void purge() throws SQLException {
         new FencePurge(dataSource, options, schema).run();
@@ -278,10 +287,19 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     }
 
     /**
-     * After a write that lost its session and wrote nothing. If a successor has ended the session, the holder must
-     * learn that its term is over, or it would take the failure for one of its work and not campaign again.
+     * Finds out whether a successor has ended the session of a transaction that has failed before its commit. The
+     * holder must learn that, or it would take the failure for one of its work and not campaign again. The guard does
+     * this itself for its own transactions. It takes a new connection, and returns if the term may still write.
+     *
+     * @param failure is added to the thrown exception as suppressed
+     * @throws io.mandate.election.guard.StaleTokenException if a later leader has written
+     * @throws TermEndedException if the term has ended
+     * @since 0.1
      */
-    private void throwIfEvicted(Term term, Exception failure) {
+    public void throwIfEvicted(Term term, Exception failure) {
+        if (!fence.evicts()) {
+            return;
+        }
         try {
             // The successor may still be on its way to the row, and may end the session of a probe too.
             for (int probes = 1; probe(term) && probes < PROBES_MAX; probes++) {
@@ -318,7 +336,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         } catch (GuardException | TermEndedException verdict) {
             throw verdict;
         } catch (Exception failure) {
-            if (transaction.isBroken() && fence.evicts() && SqlFailures.isOfDatabase(failure)) {
+            if (transaction.isBroken() && SqlFailures.isOfDatabase(failure)) {
                 throwIfEvicted(term, failure);
             }
             throw failure;

@@ -4,6 +4,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.DatabaseOutageException;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.candidate.ElectionDriver;
@@ -12,6 +13,7 @@ import io.mandate.election.internal.handover.JobActivity;
 import io.mandate.election.internal.handover.JobActivity.Kind;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.JobRules;
+import io.mandate.election.internal.schedule.JobRules.Obstacle;
 import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.internal.schedule.SlotRecord;
 import io.mandate.election.internal.time.Scheduler;
@@ -313,7 +315,8 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
             JobRun ended = refusal.map(by -> JobRules.ended(run, run.ended(), run.result(), by.text()))
                     .orElse(run);
             reports.returned(ended, thrown);
-            record(ended, refusal.isPresent());
+            Obstacle other = thrown instanceof DatabaseOutageException ? Obstacle.OUTAGE : Obstacle.NONE;
+            record(ended, refusal.isPresent() ? Obstacle.REFUSAL : other);
         }
     }
 
@@ -341,16 +344,17 @@ final class JobLeader implements JobStep.Handler, ScheduledRun.Listener {
         records.offer(cutOff.changed(), () -> report(cutOff));
     }
 
-    private void record(JobRun run, boolean refused) {
+    private void record(JobRun run, Obstacle obstacle) {
         enter(Stage.RECORDING, "the store, to record that the slot at " + run.slot() + " was run");
         SlotRecord end = new SlotRecord(run.slot(), term.token(), run.ended());
-        if (!run.requested() && refused) {
+        if (!run.requested() && (obstacle == Obstacle.REFUSAL || rules.mayRetry(run))) {
+            // If the term ends before this is stored, the next one must not take the slot for done.
             ownRun.undone();
         } else if (!run.requested()) {
             ownRun.ended(end, run);
         }
         Duration retryPause = RETRIES.pause(run.attempt() - 1, election.loop().random());
-        update(record -> rules.returned(record, run, retryPause, refused), () -> {
+        update(record -> rules.returned(record, run, retryPause, obstacle), () -> {
             if (run.requested()) {
                 step();
             } else {

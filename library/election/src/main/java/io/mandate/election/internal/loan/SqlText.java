@@ -81,6 +81,10 @@ public record SqlText(Effect effect, String name) {
     private static final Pattern QUOTED =
             Pattern.compile("(?s)'[^']*+'|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*(?!M?!).*?\\*/");
 
+    /** There, a backslash escapes a quote, and # begins a comment. */
+    private static final Pattern QUOTED_ON_MYSQL =
+            Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|#[^\\n]*+|" + QUOTED);
+
     /** A write within a query, as in a common table expression. FOR UPDATE and the function INSERT are none. */
     private static final Pattern WRITING = Pattern.compile(
             "(?i)\\b(?:INSERT|MERGE)\\s++INTO\\b|\\bDELETE\\s++FROM\\b|[()]\\s*+(?:UPDATE|DELETE)\\s|/\\*M?!");
@@ -93,8 +97,21 @@ public record SqlText(Effect effect, String name) {
     }
 
     /** Whether a text changes no data, as far as its words tell. A function that a query calls can still write. */
+    public static boolean onlyReads(String sql, Connection connection) throws SQLException {
+        return codeOnlyReads(codeOf(sql, connection));
+    }
+
+    /** As {@link #onlyReads(String, Connection)}, with the literals and comments of standard SQL. */
     public static boolean onlyReads(String sql) {
-        String code = QUOTED.matcher(sql).replaceAll(" ");
+        return codeOnlyReads(QUOTED.matcher(sql).replaceAll(" "));
+    }
+
+    private static String codeOf(String sql, Connection connection) throws SQLException {
+        boolean differs = (sql.contains("#") || sql.contains("\\")) && Dialect.of(connection) == Dialect.MYSQL;
+        return (differs ? QUOTED_ON_MYSQL : QUOTED).matcher(sql).replaceAll(" ");
+    }
+
+    private static boolean codeOnlyReads(String code) {
         return !WRITING.matcher(code).find()
                 && Stream.of(code.split(";")).allMatch(each -> READS.contains(new Words(each).next()));
     }
@@ -112,7 +129,7 @@ public record SqlText(Effect effect, String name) {
         if (whole.effect == Effect.NONE || whole.effect == Effect.ENDS_TRANSACTION) {
             return whole.effect == Effect.ENDS_TRANSACTION;
         }
-        String code = QUOTED.matcher(sql).replaceAll(" ").replaceAll("/\\*M?!\\d*", " ");
+        String code = codeOf(sql, connection).replaceAll("/\\*M?!\\d*", " ");
         for (String statement : code.split(";", -1)) {
             SqlText text = of(statement);
             boolean defines = text.effect == Effect.DEFINES || text.name.equals("ANALYZE");

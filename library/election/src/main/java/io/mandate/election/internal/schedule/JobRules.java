@@ -29,6 +29,15 @@ import java.util.Optional;
  * stay due, and the {@link Timetable} has them.
  */
 public final class JobRules {
+    /** What has made a run fail, other than its own work. */
+    public enum Obstacle {
+        NONE,
+        /** A guard's resource belongs to another election. */
+        REFUSAL,
+        /** The database of a guarded job was not available. */
+        OUTAGE
+    }
+
     /** As {@link FailedRuns#RETRY} says. */
     public static final Duration RETRY_PAUSE_MAX = Duration.ofMinutes(1);
 
@@ -321,28 +330,34 @@ public final class JobRules {
      * The job after a run has returned; unchanged if that is recorded already.
      *
      * @param retryPause the time until the slot runs again, if the run has failed and the policy allows that
-     * @param refused whether it has failed because a guard's resource belongs to another election
      */
-    public JobRecord returned(JobRecord job, JobRun run, Duration retryPause, boolean refused) {
+    public JobRecord returned(JobRecord job, JobRun run, Duration retryPause, Obstacle obstacle) {
         if (job.progress().running().isEmpty()) {
             return job;
         }
         Instant end = run.ended().orElseThrow();
         JobRecord counted = over(job, run, end);
-        Optional<JobRecord> kept = refused ? keptDue(counted, run, end) : Optional.empty();
+        Optional<JobRecord> kept = obstacle == Obstacle.REFUSAL ? keptDue(counted, run, end) : Optional.empty();
         if (kept.isPresent()) {
             return kept.get();
         }
-        boolean retried = policy.failedRuns() == FailedRuns.RETRY
-                && run.result() != JobRun.Result.SUCCEEDED
-                && !run.requested()
-                && run.attempt() < policy.attemptsMax()
-                && end.plus(retryPause).isBefore(following(end));
+        boolean staysDue = obstacle == Obstacle.OUTAGE && policy.missedRuns() == MissedRuns.CATCH_UP;
+        Optional<Instant> until = staysDue ? Optional.empty() : Optional.of(following(end));
+        boolean retried =
+                mayRetry(run) && until.map(end.plus(retryPause)::isBefore).orElse(true);
         if (!retried) {
             return counted;
         }
-        Repeat repeat = new Repeat(run.slot(), run.attempt() + 1, end.plus(retryPause), Optional.of(following(end)));
+        Repeat repeat = new Repeat(run.slot(), run.attempt() + 1, end.plus(retryPause), until);
         return counted.with(counted.progress().withRepeat(Optional.of(repeat)));
+    }
+
+    /** Whether a run has failed, and the policy allows another attempt. */
+    public boolean mayRetry(JobRun run) {
+        return policy.failedRuns() == FailedRuns.RETRY
+                && run.result() != JobRun.Result.SUCCEEDED
+                && !run.requested()
+                && run.attempt() < policy.attemptsMax();
     }
 
     /** A requested run leaves the slots as they are. */

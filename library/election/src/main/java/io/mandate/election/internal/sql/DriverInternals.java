@@ -16,6 +16,9 @@ public final class DriverInternals {
     /** The constant {@code QueryExecutor.QUERY_EXECUTE_AS_SIMPLE} of PostgreSQL's driver. */
     private static final int AS_SIMPLE_QUERY = 1024;
 
+    /** The flag {@code SERVER_STATUS_IN_TRANS} of MySQL's protocol. */
+    private static final int IN_TRANSACTION = 1;
+
     private DriverInternals() {}
 
     /** Whether the last answer of MySQL said that a transaction is under way, as Connector/J has noted it. */
@@ -25,6 +28,22 @@ public final class DriverInternals {
             return own == null
                     ? null
                     : (Boolean) get(get(get(own, "getSession"), "getServerSession"), "inTransactionOnServer");
+        } catch (ReflectiveOperationException | ClassCastException otherVersion) {
+            return null;
+        }
+    }
+
+    /** As {@link #isInTransaction}, and also for the drivers of MariaDB and PostgreSQL. */
+    public static @Nullable Boolean hasBegunTransaction(Connection connection) throws SQLException {
+        try {
+            Object own = innermost(connection);
+            return switch (own.getClass().getPackageName()) {
+                case "org.postgresql.jdbc" ->
+                    Boolean.valueOf(!get(own, "getTransactionState").toString().equals("IDLE"));
+                case "org.mariadb.jdbc" ->
+                    Boolean.valueOf(((Integer) get(get(own, "getContext"), "getServerStatus") & IN_TRANSACTION) != 0);
+                default -> isInTransaction(connection);
+            };
         } catch (ReflectiveOperationException | ClassCastException otherVersion) {
             return null;
         }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * @since 0.1
  */
 public final class Callers {
-    private static final Pattern LIBRARY = Pattern.compile("(java|jdk|kotlin|io\\.mandate|io\\.micrometer"
+    private static final Pattern LIBRARY = Pattern.compile("(java|jdk|sun|kotlinx?|reactor|io\\.mandate|io\\.micrometer"
             + "|com\\.(sun|zaxxer|p6spy|querydsl)|net\\.ttddyy"
             + "|org\\.(springframework|hibernate|eclipse|apache|mybatis|jooq|jdbi|jetbrains))\\.");
 
@@ -21,7 +21,8 @@ public final class Callers {
     /** Names the innermost method that belongs to no known library, with its line unless it is a proxy's. */
     public static String inApplication() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.filter(Callers::isOfApplication).findFirst())
+                .walk(frames -> frames.filter(frame -> isOfApplication(frame.getClassName()))
+                        .findFirst())
                 .map(Callers::describe)
                 .orElse("an unknown method");
     }
@@ -36,9 +37,9 @@ public final class Callers {
                         frame -> ID_GENERATOR.matcher(frame.getClassName()).lookingAt()));
     }
 
-    private static boolean isOfApplication(StackFrame frame) {
-        return !LIBRARY.matcher(frame.getClassName()).lookingAt()
-                && !frame.getClassName().contains(".$Proxy");
+    /** Returns whether a class belongs to no known library. */
+    public static boolean isOfApplication(String className) {
+        return !LIBRARY.matcher(className).lookingAt() && !className.contains(".$Proxy");
     }
 
     private static String describe(StackFrame frame) {

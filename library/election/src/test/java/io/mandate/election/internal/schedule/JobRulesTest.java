@@ -69,7 +69,7 @@ class JobRulesTest {
                 JobRules.begun(job, run),
                 JobRules.ended(run, Optional.of(to), JobRun.Result.SUCCEEDED, ""),
                 MINUTE,
-                false);
+                JobRules.Obstacle.NONE);
     }
 
     private static Instant hours(int hours) {
@@ -212,7 +212,7 @@ class JobRulesTest {
         JobRun run = JobRules.running(new JobStep.Begin(NOON, 1, false), "here", NOON);
         JobRun failed =
                 JobRules.ended(run, Optional.of(NOON), JobRun.Result.FAILED, "a\tb\nc\ud800" + "😀".repeat(900));
-        job = rules.returned(JobRules.begun(job, run), failed, MINUTE, false);
+        job = rules.returned(JobRules.begun(job, run), failed, MINUTE, JobRules.Obstacle.NONE);
         String text = JobRecordText.write(job);
         assertThat(StandardCharsets.UTF_8.newEncoder().canEncode(text)).isTrue();
         assertThat(text).hasSizeLessThan(1_000);

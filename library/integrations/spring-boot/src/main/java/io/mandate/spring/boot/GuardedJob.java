@@ -17,9 +17,9 @@ import org.springframework.core.annotation.AliasFor;
  * {@link io.mandate.election.job.Pieces}, it commits in pieces instead. It may also have the parameters of a
  * {@link LeaderScheduled} method, such as an {@link java.time.Instant} for the slot.
  *
- * <p>A write of the method's thread that would commit past the guard throws an
- * {@link io.mandate.election.job.UnguardedWriteException}. Work on other threads, effects outside the database such as
- * mail, and your own calls of the method are not guarded.
+ * <p>A write that would commit past the guard throws an {@link io.mandate.election.job.UnguardedWriteException}.
+ * Threads that a service starts without Spring, effects outside the database such as mail, and your own calls of the
+ * method are not guarded.
  *
  * @since 0.1
  */

@@ -48,7 +48,7 @@ public final class JobGuards {
             throw new IllegalArgumentException("two guarded jobs have the name '" + job + "': rename one");
         }
         SingletonSupplier<GuardedRuns> runs =
-                SingletonSupplier.of(() -> prepare(job, JobTransactions.of(beans, bean, method, manager)));
+                SingletonSupplier.of(() -> prepare(job, method, JobTransactions.of(beans, bean, method, manager)));
         try {
             if (jobsRun) {
                 runs.obtain();
@@ -62,7 +62,7 @@ public final class JobGuards {
         return runs::obtain;
     }
 
-    private GuardedRuns prepare(String job, JobTransactions transactions) {
+    private GuardedRuns prepare(String job, Method method, JobTransactions transactions) {
         WatchedDataSource watched;
         try {
             watched = transactions.dataSource().unwrap(WatchedDataSource.class);
@@ -76,6 +76,6 @@ public final class JobGuards {
         if (createsTables) {
             guard.createTables();
         }
-        return new GuardedRuns(guard, watched, transactions);
+        return new GuardedRuns(guard, watched, transactions, method);
     }
 }

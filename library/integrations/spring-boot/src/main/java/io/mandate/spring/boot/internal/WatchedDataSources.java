@@ -15,18 +15,22 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.RawTargetAccess;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Puts a proxy before each data source, through which a guarded job sees all statements of its thread. An application
- * without such a job or a {@link JobObserver} keeps its data sources as they are.
+ * Puts a proxy before each data source, through which a guarded job sees all its statements. An application without
+ * such a job or a {@link JobObserver} keeps its data sources as they are.
  */
 public final class WatchedDataSources implements BeanPostProcessor {
     /** Without {@link RawTargetAccess}, Spring would return the proxy in place of its target. */
@@ -50,7 +54,20 @@ public final class WatchedDataSources implements BeanPostProcessor {
     }
 
     @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        boolean isExecutor = bean instanceof ThreadPoolTaskExecutor
+                || (bean instanceof SimpleAsyncTaskExecutor && !(bean instanceof TaskScheduler));
+        if (isExecutor && hasJob.obtain()) {
+            AsyncCalls.decorate(bean);
+        }
+        return bean;
+    }
+
+    @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof Advised proxy && AsyncCalls.areMadeBy(proxy) && hasJob.obtain()) {
+            AsyncCalls.follow(proxy);
+        }
         return bean instanceof DataSource dataSource && (observer.obtain().isPresent() || hasJob.obtain())
                 ? watched(dataSource)
                 : bean;
@@ -91,13 +108,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
     }
 
     private Connection connect(MethodInvocation call) throws Exception {
-        try {
-            Connection real = (Connection) Objects.requireNonNull(call.proceed());
-            return observer.obtain().map(test -> test.opened(real)).orElse(real);
-        } catch (Exception | Error failure) {
-            throw failure;
-        } catch (Throwable other) {
-            throw new IllegalStateException(other);
-        }
+        Connection real = (Connection) AsyncCalls.proceed(call).orElseThrow();
+        return observer.obtain().map(test -> test.opened(real)).orElse(real);
     }
 }

@@ -1,0 +1,46 @@
+package io.mandate.election.internal.loan;
+
+import io.mandate.election.internal.sql.Dialect;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/** Notices a procedure that has committed within one transaction, whose connection is not lent. */
+public final class HiddenCommits {
+    private final Connection connection;
+    private final Continuity continuity;
+    private String suspect = "";
+
+    public HiddenCommits(Connection connection) {
+        this.connection = connection;
+        this.continuity = new Continuity(connection);
+    }
+
+    /** PostgreSQL needs no proof, because it refuses such a commit itself. */
+    public void beforeStatement(String sql) throws SQLException {
+        SqlText text = SqlText.of(sql);
+        boolean isSavepoint = text.name().equals("SAVEPOINT");
+        if ((!isSavepoint && text.effect() != SqlText.Effect.UNKNOWN) || Dialect.of(connection) == Dialect.POSTGRESQL) {
+            return;
+        }
+        if (isSavepoint) {
+            continuity.anchor();
+        } else {
+            continuity.doubt();
+            suspect = sql;
+        }
+    }
+
+    /** If the transaction has ended since, returns the last statement that could have ended it. */
+    public Optional<String> find() throws SQLException {
+        try {
+            continuity.settle();
+            return Optional.empty();
+        } catch (SQLException ended) {
+            if (connection.isClosed()) {
+                throw ended;
+            }
+            return Optional.of(SqlText.beginning(suspect));
+        }
+    }
+}

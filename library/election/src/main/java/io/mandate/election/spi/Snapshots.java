@@ -1,0 +1,24 @@
+package io.mandate.election.spi;
+
+import io.mandate.election.internal.sql.DriverInternals;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Finds out whether a transaction reads the past.
+ *
+ * @since 0.1
+ */
+public final class Snapshots {
+    private Snapshots() {}
+
+    /**
+     * Returns whether the connection's transaction is at REPEATABLE READ, and may have read already. This costs at most
+     * one request, which begins no snapshot.
+     */
+    public static boolean mayHaveBegun(Connection connection) throws SQLException {
+        return !connection.getAutoCommit()
+                && !Boolean.FALSE.equals(DriverInternals.hasBegunTransaction(connection))
+                && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
+    }
+}
