@@ -10,9 +10,7 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.Pieces;
 import io.mandate.election.job.Unguarded;
-import io.mandate.spring.boot.CurrentTerm;
 import io.mandate.spring.boot.Elections;
-import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -126,19 +124,46 @@ class JobsOnMySqlTest {
     }
 
     @Test
-    void entitiesThatAreOlderThanAFenceAreLoggedOnce(CapturedOutput log) {
-        shop.inTransaction("jpa", Propagation.REQUIRED, () -> shop.services.locked(1, () -> shop.save(1)));
-        assertThat(log.getAll()).doesNotContain("entities-older-than-fence");
+    void aProcedureThatCommitsIsLogged(CapturedOutput log) {
+        shop.jdbc.execute("CREATE PROCEDURE harmless() DO 1");
+        shop.jdbc.execute("CREATE PROCEDURE committing() COMMIT");
+
+        assertThat(shop.run(
+                        "jdbc",
+                        none -> shop.inTransaction(
+                                "jdbc", Propagation.NESTED, () -> shop.jdbc.execute("CALL harmless()"))))
+                .isNull();
+        assertThat(shop.run("jpa", none -> shop.jdbc.execute("CALL committing()")))
+                .isNull();
+
+        assertThat(log.getAll()).containsOnlyOnce("job-has-committed-early").contains("CALL committing()");
+    }
+
+    @Test
+    void aQueryMayHaveTheCommentsAndEscapesOfMySql() {
+        assertThat(shop.run("jpa-pieces", pieces -> shop.jdbc.queryForList("# who's due\nSELECT 'it\\'s; due'")))
+                .isNull();
+        assertThat(failureOf("jpa-pieces", pieces -> shop.jdbc.update("# it's\nDELETE FROM invoice # it's")))
+                .contains("in no transaction");
+    }
+
+    @Test
+    void aLockWithoutAGuardWarnsOnceOfAnEarlierSnapshot(CapturedOutput log) {
+        shop.inTransaction("jpa", Propagation.REQUIRED, () -> {
+            shop.services.lockedOnly(shop::billed);
+            shop.services.lockedOnly(shop::billed);
+            shop.services.locked(1, shop::billed);
+        });
+        assertThat(log.getAll()).doesNotContain("read-before-lock");
 
         for (int call = 0; call < 2; call++) {
             shop.inTransaction("jpa", Propagation.REQUIRED, () -> {
-                shop.invoices.findAll();
-                TransactionalGuards guards = shop.context.getBean(TransactionalGuards.class);
-                shop.services.lockedOnly(() -> guards.of("ledger").fence(CurrentTerm.get()));
+                shop.billed();
+                shop.services.lockedOnly(shop::billed);
             });
         }
 
-        assertThat(log.getAll()).containsOnlyOnce("entities-older-than-fence method=example.jobs.JobsOnMySqlTest");
+        assertThat(log.getAll()).containsOnlyOnce("read-before-lock method=example.jobs.Shop$Services.lockedOnly");
     }
 
     @Test

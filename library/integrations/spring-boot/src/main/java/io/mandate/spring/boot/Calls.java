@@ -24,6 +24,7 @@ import org.springframework.util.ClassUtils;
  */
 final class Calls {
     static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
+    static final boolean JDBC = isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
 
     private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
     private static final boolean COROUTINES =

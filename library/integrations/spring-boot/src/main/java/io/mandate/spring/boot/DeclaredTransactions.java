@@ -28,12 +28,16 @@ final class DeclaredTransactions {
      * the transaction of one and write in that of another.
      */
     static boolean suspendsCaller(MethodInvocation call, ListableBeanFactory beans) {
+        return leavesCaller(call) && beans.getBeanNamesForType(TransactionManager.class).length == 1;
+    }
+
+    /** Whether the method suspends the transaction of its own manager. */
+    static boolean leavesCaller(MethodInvocation call) {
         return attribute(call)
-                        .map(TransactionAttribute::getPropagationBehavior)
-                        .filter(propagation -> propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW
-                                || propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED)
-                        .isPresent()
-                && beans.getBeanNamesForType(TransactionManager.class).length == 1;
+                .map(TransactionAttribute::getPropagationBehavior)
+                .filter(propagation -> propagation == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                        || propagation == TransactionDefinition.PROPAGATION_NOT_SUPPORTED)
+                .isPresent();
     }
 
     /** Asks the proxy, because an application may have ordered its transactions before the admission. */

@@ -27,6 +27,10 @@ final class KeptAdmissions {
         }
     }
 
+    synchronized boolean has(Object key) {
+        return latest.containsKey(key);
+    }
+
     /** Admits a further call to a term that is kept, unless that is over. */
     synchronized Optional<Admission> again(Object key) {
         return Optional.ofNullable(latest.get(key))

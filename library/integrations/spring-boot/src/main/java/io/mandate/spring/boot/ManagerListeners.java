@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.spring.boot.ThreadTransactions.Open;
+import io.mandate.spring.boot.internal.LostSessions;
 import io.mandate.spring.boot.internal.SuspendedFence;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,11 +56,13 @@ final class ManagerListeners implements BeanPostProcessor {
         @Override
         public void afterCommit(TransactionExecution execution, @Nullable Throwable failure) {
             end(execution);
+            LostSessions.completed(null);
         }
 
         @Override
         public void afterRollback(TransactionExecution execution, @Nullable Throwable failure) {
             end(execution);
+            LostSessions.completed(failure);
         }
 
         private static void end(TransactionExecution execution) {

@@ -5,6 +5,7 @@ import io.mandate.election.ElectionBuilder;
 import io.mandate.election.LockHandle;
 import io.mandate.election.Term;
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.spring.boot.internal.EarlierReads;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
@@ -134,7 +135,25 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
         Lock lock = lock(call.getMethod(), AopUtils.getTargetClass(bean));
         String name = lock.name
                 + lock.key.map(key -> "/" + key(lock, key, bean, call)).orElse("");
-        return calls.proceed(call, (caller, transactions) -> admit(lock, name, caller, transactions));
+        EarlierReads reads = followsReads(call, name) ? new EarlierReads() : null;
+        Object result = calls.proceed(call, (caller, transactions) -> admit(lock, name, caller, transactions));
+        if (reads != null) {
+            reads.warnUnlessFenced(lock.method);
+        }
+        return result;
+    }
+
+    /** Whether the call takes its lock now, and will see what its thread has read before. */
+    private boolean followsReads(MethodInvocation call, String name) {
+        if (!Calls.JDBC
+                || Calls.isDeferred(call.getMethod())
+                || CurrentTerm.of(name, CurrentTerm.INNERMOST.get()).isPresent()) {
+            return false;
+        }
+        CallerTransactions transactions = Calls.transactionsOfThread();
+        return transactions.open().stream().noneMatch(each -> each.has(new Key(this, name)))
+                && (transactions.active().isEmpty() || !DeclaredTransactions.leavesCaller(call))
+                && EarlierReads.exist();
     }
 
     private static String key(Lock lock, Expression key, Object bean, MethodInvocation call) {

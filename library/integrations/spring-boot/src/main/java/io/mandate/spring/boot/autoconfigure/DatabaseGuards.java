@@ -39,7 +39,8 @@ final class DatabaseGuards implements TransactionalGuards {
                 guard.createTables();
                 hasTables = true;
             }
-            return new TransactionalGuard(guard, dataSource, transactions);
+            TransactionalGuard refreshing = new TransactionalGuard(guard, dataSource, transactions);
+            return properties.refreshEntities() ? refreshing : refreshing.keepingEntities();
         } catch (IllegalArgumentException | GuardException refused) {
             throw new MandateConfigurationException(refused, "Check the properties mandate.guard.*.");
         }

@@ -23,6 +23,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param retentionCount Maximum number of completed operations that a guard remembers for each resource.
  * @param endStaleTransactions Whether a new leader aborts the open guarded transactions of earlier leaders, on
  *     PostgreSQL, MySQL and MariaDB. If false, a paused leader can block its successor.
+ * @param refreshEntities Whether a fence reads the JPA entities again that were loaded before it. If false, they can
+ *     lack the writes of earlier leaders.
  */
 @ConfigurationProperties(prefix = "mandate.guard", ignoreUnknownFields = false)
 public record GuardProperties(
@@ -32,7 +34,8 @@ public record GuardProperties(
         @Nullable Duration idleTransactionTimeout,
         @DefaultValue("7d") Duration retentionAge,
         @DefaultValue("100000") int retentionCount,
-        @DefaultValue("true") boolean endStaleTransactions) {
+        @DefaultValue("true") boolean endStaleTransactions,
+        @DefaultValue("true") boolean refreshEntities) {
     JdbcGuard guard(DataSource dataSource, String resource) {
         return builder(dataSource).resource(resource).build();
     }

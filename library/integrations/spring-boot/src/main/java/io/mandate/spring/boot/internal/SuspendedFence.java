@@ -3,6 +3,7 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.Unguarded;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.Callers;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,10 +11,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -23,12 +21,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * fenced session, both when the work begins and before it commits. Confined to the transaction's thread.
  */
 public final class SuspendedFence implements TransactionSynchronization {
-    private static final Logger LOG = LoggerFactory.getLogger(SuspendedFence.class);
     private static final ThreadLocal<@Nullable SuspendedFence> INNERMOST = new ThreadLocal<>();
     private static final int PING_SECONDS = 10;
 
-    /** The methods that were logged. The application's code bounds their number. */
-    private static final Set<String> LOGGED = ConcurrentHashMap.newKeySet();
+    private static final CallerWarning LEAVES = new CallerWarning(
+            SuspendedFence.class,
+            "work-leaves-fence",
+            "its writes can happen twice, or come from a replaced leader",
+            "let it join the guarded transaction, or call it in Unguarded.run");
 
     private final Set<Term> terms = new HashSet<>();
     private @Nullable Connection connection;
@@ -86,15 +86,8 @@ public final class SuspendedFence implements TransactionSynchronization {
     @Override
     public void resume() {
         INNERMOST.set(outer);
-        if (connection == null || innerIsSafe || Unguarded.isDeclared()) {
-            return;
-        }
-        String method = Callers.inApplication();
-        if (LOGGED.add(method)) {
-            LOG.warn(
-                    "work-leaves-fence method={} consequence=\"its writes can happen twice, or come from a replaced"
-                            + " leader\" remedy=\"let it join the guarded transaction, or call it in Unguarded.run\"",
-                    method);
+        if (connection != null && !innerIsSafe && !Unguarded.isDeclared()) {
+            LEAVES.log();
         }
     }
 

@@ -3,13 +3,17 @@ package io.mandate.spring.boot.jdbc;
 import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.FencedTransaction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.spring.boot.internal.EarlierReads;
+import io.mandate.spring.boot.internal.LostSessions;
 import io.mandate.spring.boot.internal.SuspendedFence;
+import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -60,7 +64,10 @@ final class TransactionFences implements TransactionSynchronization {
 
     private final SuspendedFence suspension = SuspendedFence.register();
 
+    private final EarlierEntities entities = new EarlierEntities();
+
     private long entered;
+    private boolean confirmed;
 
     private TransactionFences() {}
 
@@ -71,14 +78,16 @@ final class TransactionFences implements TransactionSynchronization {
                 return present;
             }
         }
-        EarlierEntities.warnIfAny();
         TransactionFences first = new TransactionFences();
         TransactionSynchronizationManager.registerSynchronization(first);
         return first;
     }
 
     /** Fences the transaction, and has that checked before the commit. */
-    FencedTransaction enter(JdbcGuard guard, JdbcTemplate jdbc, Term term, Connection connection) throws SQLException {
+    FencedTransaction enter(
+            JdbcGuard guard, JdbcTemplate jdbc, Term term, Connection connection, boolean refreshesEntities)
+            throws SQLException {
+        EarlierReads.fenced();
         for (Fence fence : fences) {
             if (fence.guard == guard && fence.term == term) {
                 FencedTransaction held = fence.held;
@@ -90,11 +99,19 @@ final class TransactionFences implements TransactionSynchronization {
                 break;
             }
         }
+        boolean isPassed = fences.stream()
+                .anyMatch(each -> each.term == term
+                        && each.held != null
+                        && each.guard.resource().equals(guard.resource()));
         Fence fence = new Fence(guard, jdbc, term, ++entered);
         fences.add(fence);
-        fence.held = guard.enter(term, connection);
+        FencedTransaction held = guard.enter(term, connection);
+        fence.held = held;
         suspension.add(term, connection);
-        return fence.held;
+        if (refreshesEntities && !isPassed) {
+            entities.refresh(Objects.requireNonNull(jdbc.getDataSource()), connection);
+        }
+        return held;
     }
 
     @Override
@@ -116,6 +133,22 @@ final class TransactionFences implements TransactionSynchronization {
     public void beforeCommit(boolean readOnly) {
         for (int i = fences.size() - 1; i >= 0; i--) {
             fences.get(i).requireHeld();
+        }
+        confirmed = true;
+    }
+
+    /**
+     * Once all fences are confirmed, the commit may have been sent, and no verdict of a guard would be true. A probe
+     * takes a moment, so only one fence gets it: that of a term which is over, or else the oldest.
+     */
+    @Override
+    public void afterCompletion(int status) {
+        if (status == STATUS_UNKNOWN && !fences.isEmpty() && !confirmed) {
+            Fence ended = fences.stream()
+                    .filter(each -> each.term.remaining().isZero())
+                    .findFirst()
+                    .orElse(fences.get(0));
+            LostSessions.suspect(failure -> ended.guard.throwIfEvicted(ended.term, failure));
         }
     }
 }

@@ -33,6 +33,7 @@ public final class TransactionalGuard {
     private final DataSource dataSource;
     private final JdbcTemplate jdbc;
     private final TransactionTemplate callers;
+    private final boolean refreshesEntities;
 
     /**
      * Creates a transactional guard from a JDBC guard, its data source, and the transaction manager of that data
@@ -46,17 +47,39 @@ public final class TransactionalGuard {
         this.jdbc = new JdbcTemplate(this.dataSource);
         this.callers = new TransactionTemplate(
                 transactions, new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY));
+        this.refreshesEntities = true;
+    }
+
+    private TransactionalGuard(TransactionalGuard refreshing) {
+        this.guard = refreshing.guard;
+        this.dataSource = refreshing.dataSource;
+        this.jdbc = refreshing.jdbc;
+        this.callers = refreshing.callers;
+        this.refreshesEntities = false;
+    }
+
+    /**
+     * Returns a guard of the same resource whose fences do not read JPA's entities again. Use it if the resource
+     * protects none of the entities that were loaded before.
+     *
+     * @since 0.1
+     */
+    public TransactionalGuard keepingEntities() {
+        return new TransactionalGuard(this);
     }
 
     /**
      * Records the term's fencing token in the current transaction, so that earlier terms can no longer write, and locks
      * the resource until the transaction ends. Call this method before you read the data on which your writes depend.
+     * Entities that Hibernate has loaded before are brought up to date.
      *
+     * @throws org.springframework.dao.ConcurrencyFailureException if earlier reads are outdated, and cannot be renewed
      * @throws io.mandate.election.guard.StaleTokenException if a later leader has written
      * @throws IllegalTransactionStateException if no transaction is active on the guard's data source
      */
     public void fence(Term term) {
-        inTransaction(connection -> TransactionFences.current().enter(guard, jdbc, term, connection));
+        inTransaction(
+                connection -> TransactionFences.current().enter(guard, jdbc, term, connection, refreshesEntities));
     }
 
     /**
@@ -69,7 +92,7 @@ public final class TransactionalGuard {
      */
     public String once(Term term, String operationId, Supplier<String> operation) {
         return inTransaction(connection -> TransactionFences.current()
-                .enter(guard, jdbc, term, connection)
+                .enter(guard, jdbc, term, connection, refreshesEntities)
                 .once(operationId, same -> operation.get()));
     }
 

@@ -1,0 +1,56 @@
+package io.mandate.spring.boot.internal;
+
+import io.mandate.election.spi.Snapshots;
+import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.spring.boot.internal.jpa.EarlierEntities;
+import java.lang.reflect.Method;
+import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/** Warns of a locked call that can see data from before its lock, and passes no fence that would notice. */
+public final class EarlierReads {
+    private static final CallerWarning WARNING = new CallerWarning(
+            EarlierReads.class,
+            "read-before-lock",
+            "its snapshot or its JPA entities are older than its lock, and can lack what the last holder wrote",
+            "take the lock before the first read, or call a guard's fence in the method");
+
+    private static final ThreadLocal<AtomicLong> FENCES = ThreadLocal.withInitial(AtomicLong::new);
+
+    private final long fencesBefore = FENCES.get().get();
+
+    /** Notes a fence on this thread. */
+    public static void fenced() {
+        FENCES.get().incrementAndGet();
+    }
+
+    /** Whether this thread has entities or a snapshot. */
+    public static boolean exist() {
+        return EarlierEntities.exist()
+                || (TransactionSynchronizationManager.isActualTransactionActive()
+                        && TransactionSynchronizationManager.getResourceMap().values().stream()
+                                .anyMatch(each -> each instanceof ConnectionHolder holder && hasSnapshot(holder)));
+    }
+
+    private static boolean hasSnapshot(ConnectionHolder holder) {
+        try {
+            // A question would make a lazy proxy connect before the application has chosen its database.
+            return holder.getConnectionHandle() != null
+                    && !holder.getConnection().toString().startsWith("Lazy Connection")
+                    && Snapshots.mayHaveBegun(holder.getConnection());
+        } catch (SQLException broken) {
+            // The application's next statement reports that.
+            return false;
+        }
+    }
+
+    /** Warns unless this thread has passed a fence since this object was made. */
+    public void warnUnlessFenced(Method locked) {
+        if (FENCES.get().get() == fencesBefore) {
+            WARNING.log("method=" + ClassUtils.getQualifiedMethodName(locked));
+        }
+    }
+}

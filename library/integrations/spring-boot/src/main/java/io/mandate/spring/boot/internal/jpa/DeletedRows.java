@@ -1,0 +1,63 @@
+package io.mandate.spring.boot.internal.jpa;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.hibernate.Hibernate;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.LoadEvent;
+import org.hibernate.event.spi.LoadEventListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The entities of one transaction whose rows were gone at a fence, or hidden by a soft delete. Queries do not return
+ * them. Finding one by its id is a conflict, and so is changing it. If it were detached instead, its update or delete
+ * would do nothing in silence.
+ */
+final class DeletedRows implements TransactionSynchronization {
+    /** Hibernate has listeners only for a whole session factory. */
+    private static final Set<EventListenerRegistry> LISTENED = Collections.newSetFromMap(new WeakHashMap<>());
+
+    private final IdentityHashMap<Object, LoadedEntity> entities = new IdentityHashMap<>();
+
+    void note(LoadedEntity loaded, boolean isGone) {
+        if (!isGone) {
+            entities.remove(loaded.entity());
+        } else if (!loaded.isWritten() && entities.put(loaded.entity(), loaded) == null) {
+            listenTo(loaded.session().getFactory().getEventEngine().getListenerRegistry());
+            TransactionSynchronizationManager.registerSynchronization(this);
+        }
+    }
+
+    @Override
+    public void beforeCommit(boolean readOnly) {
+        for (LoadedEntity each : entities.values()) {
+            if (each.isWritten() || (each.session().contains(each.entity()) && each.isChanged())) {
+                throw Values.conflict(each.type(), each.id());
+            }
+        }
+    }
+
+    private static synchronized void listenTo(EventListenerRegistry factory) {
+        if (LISTENED.add(factory)) {
+            factory.getEventListenerGroup(EventType.LOAD).appendListener(DeletedRows::loaded);
+        }
+    }
+
+    private static void loaded(LoadEvent event, LoadEventListener.LoadType way) {
+        if ((way != LoadEventListener.GET && way != LoadEventListener.LOAD)
+                || !Hibernate.isInitialized(event.getResult())
+                || !TransactionSynchronizationManager.isSynchronizationActive()) {
+            return;
+        }
+        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            if (each instanceof DeletedRows deleted
+                    && deleted.entities.containsKey(Hibernate.unproxy(event.getResult()))) {
+                throw Values.conflict(event.getEntityClassName(), event.getEntityId());
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.mandate.spring.boot.internal.jpa;
+
+import io.mandate.election.spi.jdbc.CallerWarning;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.IdentityHashMap;
+import java.util.List;
+import javax.sql.DataSource;
+import org.springframework.orm.jpa.EntityManagerFactoryInfo;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The entities that were loaded before the fences of one transaction. JPA answers later reads with them at every
+ * isolation level, and with open-in-view they can be older than the transaction. This class also loads without JPA and
+ * Hibernate. Confined to the transaction's thread.
+ */
+public final class EarlierEntities {
+    static final CallerWarning NOT_REFRESHED = new CallerWarning(
+            EarlierEntities.class,
+            "entities-older-than-fence",
+            "the fence cannot bring these data up to date, so they can lack writes of an earlier term",
+            "load them after the fence, or give the entity a @Version");
+
+    private static final boolean JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder");
+    private static final boolean HIBERNATE = isPresent("org.hibernate.Session");
+
+    private final IdentityHashMap<Object, SessionRefresh> sessions = new IdentityHashMap<>();
+
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, EarlierEntities.class.getClassLoader());
+    }
+
+    /** Whether Hibernate has entities in a persistence context of this thread. */
+    public static boolean exist() {
+        return JPA
+                && HIBERNATE
+                && TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .anyMatch(resource -> resource instanceof EntityManagerHolder holder
+                                && SessionRefresh.hasEntities(
+                                        holder.getEntityManager().getDelegate()));
+    }
+
+    /**
+     * Brings the entities of a data source up to date, after its connection has passed a fence.
+     *
+     * @throws org.springframework.dao.ConcurrencyFailureException if that would undo what the application has done
+     */
+    public void refresh(DataSource dataSource, Connection fenced) throws SQLException {
+        for (Object session : JPA ? sessionsOn(dataSource) : List.of()) {
+            if (HIBERNATE && SessionRefresh.knows(session)) {
+                sessions.computeIfAbsent(session, SessionRefresh::new).run(fenced);
+            } else {
+                NOT_REFRESHED.log("provider=" + session.getClass().getName());
+            }
+        }
+    }
+
+    private static List<Object> sessionsOn(DataSource dataSource) {
+        return TransactionSynchronizationManager.getResourceMap().entrySet().stream()
+                .<Object>mapMulti((bound, found) -> {
+                    if (bound.getValue() instanceof EntityManagerHolder holder
+                            && (!(bound.getKey() instanceof EntityManagerFactoryInfo factory)
+                                    || factory.getDataSource() == dataSource
+                                    || holder.getEntityManager().isJoinedToTransaction())) {
+                        found.accept(holder.getEntityManager().getDelegate());
+                    }
+                })
+                .toList();
+    }
+}

@@ -1,0 +1,194 @@
+package io.mandate.spring.boot.internal.jpa;
+
+import jakarta.persistence.EntityListeners;
+import jakarta.persistence.PostLoad;
+import jakarta.persistence.SecondaryTable;
+import jakarta.persistence.SecondaryTables;
+import java.lang.annotation.Annotation;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
+import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.annotations.OptimisticLocking;
+import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
+import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.engine.spi.Status;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.persister.entity.JoinedSubclassEntityPersister;
+import org.hibernate.type.CollectionType;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.EntityType;
+import org.hibernate.type.OneToOneType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * An entity of the application's session. It is brought up to date by a three-way merge of each attribute: as it was
+ * loaded, as the application has it now, and as it is stored now.
+ */
+record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry) {
+    String type() {
+        return entry.getEntityName();
+    }
+
+    Object id() {
+        return entry.getId();
+    }
+
+    boolean hasRow() {
+        return entry.isExistsInDatabase()
+                && (entry.getStatus() == Status.MANAGED || entry.getStatus() == Status.READ_ONLY)
+                && Hibernate.isInitialized(entity);
+    }
+
+    /** Whether this transaction has written the entity's row. */
+    boolean isWritten() {
+        return entry.getLockMode() == LockMode.WRITE;
+    }
+
+    boolean isChanged() {
+        EntityPersister persister = entry.getPersister();
+        Values values = new Values(session);
+        return IntStream.range(0, loadedState().length)
+                .anyMatch(i -> values.canCompare(persister.getPropertyTypes()[i], loadedState()[i])
+                        && !values.agree(
+                                persister.getPropertyTypes()[i], persister.getValue(entity, i), loadedState()[i]));
+    }
+
+    /** Whether this transaction has written the entity's row, and no attribute depends on other rows. */
+    boolean isLockedWhole() {
+        EntityPersister persister = entry.getPersister();
+        return isWritten()
+                && !persister.hasCollections()
+                && !spansTables()
+                && Stream.of(persister.getPropertyTypes()).noneMatch(OneToOneType.class::isInstance);
+    }
+
+    /** Returns the attributes of the entity's copy in another session, or null if its row is gone. */
+    Object @Nullable [] storedStateIn(SessionImplementor copies) {
+        Object copy = Hibernate.unproxy(copies.internalLoad(type(), id(), true, true));
+        return copy == null
+                ? null
+                : new LoadedEntity(copies, copy, copies.getPersistenceContext().getEntry(copy)).loadedState();
+    }
+
+    /** Hibernate keeps none for an entity that is read-only. */
+    private Object[] loadedState() {
+        return Objects.requireNonNullElseGet(
+                entry.getLoadedState(), () -> entry.getPersister().getValues(entity));
+    }
+
+    /**
+     * Takes over what has changed in the database, and returns whether a reference to an entity is among it. The
+     * version stays, so that optimistic locking still refuses a write that rests on the earlier read.
+     */
+    boolean update(Object[] stored) {
+        EntityPersister persister = entry.getPersister();
+        Values values = new Values(session);
+        Object[] loaded = loadedState();
+        // What differs in a row that this transaction has written whole comes from defaults and triggers.
+        boolean ownsRow = isWritten() && !has(DynamicUpdate.class) && !spansTables();
+        boolean hasMoved = false;
+        for (int i = 0; i < loaded.length; i++) {
+            Type type = persister.getPropertyTypes()[i];
+            boolean isVersion = persister.isVersioned()
+                    && persister.getPropertyNames()[i].equals(
+                            persister.getVersionMapping().getPartName());
+            if (isVersion
+                    || (ownsRow && !(type instanceof OneToOneType))
+                    || loaded[i] == LazyPropertyInitializer.UNFETCHED_PROPERTY) {
+                continue;
+            }
+            if (!values.canCompare(type, stored[i])) {
+                EarlierEntities.NOT_REFRESHED.log("attribute=" + nameOf(i));
+            } else if (!values.agree(type, loaded[i], stored[i])) {
+                merge(i, loaded, stored[i]);
+                hasMoved |= type.isEntityType();
+            }
+        }
+        return hasMoved;
+    }
+
+    private void merge(int attribute, Object[] loaded, @Nullable Object stored) {
+        EntityPersister persister = entry.getPersister();
+        Type type = persister.getPropertyTypes()[attribute];
+        Values values = new Values(session);
+        Object own = persister.getValue(entity, attribute);
+        if (type instanceof OneToOneType && values.agree(type, own, stored)) {
+            return;
+        }
+        if (!values.agree(type, own, loaded[attribute]) || !canChangeInPlace() || !Values.canBeReplaced(type, own)) {
+            throw Values.conflict(nameOf(attribute), id());
+        }
+        Object current = stored != null && type instanceof EntityType reference
+                ? session.internalLoad(reference.getAssociatedEntityName(), values.idOf(stored), true, false)
+                : stored == null ? null : type.replace(stored, own, session, entity, new IdentityHashMap<>());
+        persister.setValue(entity, attribute, current);
+        loaded[attribute] = type.deepCopy(current, session.getFactory());
+    }
+
+    /**
+     * False if the application's changes are unknown, if optimistic locking rests on the loaded values, or if a
+     * callback has derived other state from them.
+     */
+    private boolean canChangeInPlace() {
+        return entry.getLoadedState() != null
+                && (entry.getPersister().isVersioned() || !has(OptimisticLocking.class))
+                && Stream.concat(
+                                Stream.of(entity.getClass()),
+                                AnnotatedElementUtils.findAllMergedAnnotations(entity.getClass(), EntityListeners.class)
+                                        .stream()
+                                        .<Class<?>>flatMap(each -> Stream.<Class<?>>of(each.value())))
+                        .flatMap(type -> Stream.of(ReflectionUtils.getAllDeclaredMethods(type)))
+                        .noneMatch(method -> method.isAnnotationPresent(PostLoad.class));
+    }
+
+    private boolean spansTables() {
+        return entry.getPersister() instanceof JoinedSubclassEntityPersister
+                || has(SecondaryTable.class)
+                || has(SecondaryTables.class);
+    }
+
+    private boolean has(Class<? extends Annotation> annotation) {
+        return AnnotatedElementUtils.hasAnnotation(entity.getClass(), annotation);
+    }
+
+    private String nameOf(int attribute) {
+        return type() + "." + entry.getPersister().getPropertyNames()[attribute];
+    }
+
+    /** Returns the collections whose elements were loaded, each with its copy. */
+    List<LoadedCollection> collections(Object[] stored) {
+        List<LoadedCollection> found = new ArrayList<>();
+        collect(entry.getPersister().getPropertyTypes(), loadedState(), stored, found);
+        return found;
+    }
+
+    private void collect(Type[] types, Object[] loaded, Object[] stored, List<LoadedCollection> found) {
+        for (int i = 0; i < types.length; i++) {
+            if (loaded[i] instanceof PersistentCollection<?> own && own.wasInitialized() && own.getRole() != null) {
+                if (stored[i] instanceof PersistentCollection<?> copy) {
+                    found.add(new LoadedCollection(session, (CollectionType) types[i], own, copy));
+                } else {
+                    EarlierEntities.NOT_REFRESHED.log("attribute=" + own.getRole());
+                }
+            } else if (types[i] instanceof CompositeType embedded && Values.hasCollection(embedded)) {
+                Values values = new Values(session);
+                collect(
+                        embedded.getSubtypes(),
+                        values.partsOf(embedded, loaded[i]),
+                        values.partsOf(embedded, stored[i]),
+                        found);
+            }
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.mandate.spring.boot.internal.jpa;
+
+import io.mandate.election.spi.jdbc.CallerWarning;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.hibernate.CacheMode;
+import org.hibernate.Filter;
+import org.hibernate.FlushMode;
+import org.hibernate.Session;
+import org.hibernate.SessionBuilder;
+import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.exception.SQLGrammarException;
+import org.hibernate.internal.FilterImpl;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Reads the entities of a Hibernate session again, after each fence of one transaction.
+ *
+ * <p>A second session loads copies on the same connection, and only the differences are applied. Hibernate's own
+ * refresh would take a query for each entity, discard changes that are not flushed, and cut off the collections that
+ * the application holds.
+ */
+final class SessionRefresh {
+    /** Below the limit of every database for the items of an IN list. */
+    private static final int IDS_PER_QUERY = 500;
+
+    /** Reading so many entities takes about a second. */
+    private static final int COSTLY_ENTITIES = 100_000;
+
+    private static final CallerWarning COSTLY = new CallerWarning(
+            SessionRefresh.class,
+            "fences-reread-entities",
+            "each new fence reads the loaded entities again, over " + COSTLY_ENTITIES + " in this transaction",
+            "flush and clear the EntityManager between the fences, or use keepingEntities() of the guard");
+
+    /** Since Hibernate 6.3. */
+    private static final boolean FETCHES_IN_BATCHES =
+            ClassUtils.hasMethod(Session.class, "setFetchBatchSize", int.class);
+
+    /** By Hibernate's mapping of the entity. */
+    private static final Map<Object, Boolean> HAS_TABLE = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private final SessionImplementor session;
+    private final DeletedRows deleted = new DeletedRows();
+
+    /** The entities that no other transaction can change until this one ends. */
+    private final Set<Object> settled = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private boolean hasRun;
+    private long entitiesRead;
+
+    SessionRefresh(Object session) {
+        this.session = (SessionImplementor) session;
+    }
+
+    static boolean knows(Object session) {
+        return session instanceof SessionImplementor;
+    }
+
+    static boolean hasEntities(Object session) {
+        return session instanceof Session known && known.getStatistics().getEntityCount() > 0;
+    }
+
+    void run(Connection fenced) throws SQLException {
+        boolean isFirst = !hasRun;
+        hasRun = true;
+        // With a snapshot, the entities agree with it from the first fence on, and each later fence tests it.
+        if (!hasEntities(session)
+                || (!isFirst && fenced.getTransactionIsolation() >= Connection.TRANSACTION_REPEATABLE_READ)) {
+            return;
+        }
+        List<LoadedEntity> entities = Stream.of(session.getPersistenceContext().reentrantSafeEntityEntries())
+                .filter(each -> !settled.contains(each.getKey()))
+                .map(each -> new LoadedEntity(session, each.getKey(), each.getValue()))
+                .filter(LoadedEntity::hasRow)
+                .toList();
+        entitiesRead += entities.size();
+        if (entitiesRead > COSTLY_ENTITIES) {
+            COSTLY.log();
+        }
+        session.doWork(connection -> {
+            List<LoadedEntity> stored = new ArrayList<>();
+            for (LoadedEntity each : entities) {
+                if (hasTable(each, connection)) {
+                    stored.add(each);
+                }
+            }
+            try (SessionImplementor copies = openOn(connection)) {
+                compare(stored, copies);
+            }
+        });
+    }
+
+    /** Some entities only map the result of a native query. The first of each type is tried within a savepoint. */
+    private boolean hasTable(LoadedEntity sample, Connection connection) throws SQLException {
+        Boolean known = HAS_TABLE.get(sample.entry().getPersister());
+        if (known != null) {
+            return known;
+        }
+        Savepoint before =
+                connection.getAutoCommit() || !connection.getMetaData().supportsSavepoints()
+                        ? null
+                        : connection.setSavepoint();
+        boolean found = true;
+        try (SessionImplementor copies = openOn(connection)) {
+            sample.storedStateIn(copies);
+        } catch (SQLGrammarException noTable) {
+            if (before != null) {
+                connection.rollback(before);
+            }
+            EarlierEntities.NOT_REFRESHED.log("entity=" + sample.type());
+            found = false;
+        }
+        HAS_TABLE.put(sample.entry().getPersister(), found);
+        return found;
+    }
+
+    /** The new session has the tenant and the filters of the application's. */
+    private SessionImplementor openOn(Connection connection) {
+        SessionBuilder options = session.sessionWithOptions();
+        SessionImplementor copies =
+                (SessionImplementor) options.connection(connection).openSession();
+        copies.setCacheMode(CacheMode.IGNORE);
+        copies.setHibernateFlushMode(FlushMode.MANUAL);
+        if (FETCHES_IN_BATCHES) {
+            copies.setFetchBatchSize(IDS_PER_QUERY);
+        }
+        List.copyOf(copies.getLoadQueryInfluencers().getEnabledFilterNames()).forEach(copies::disableFilter);
+        for (String name : session.getLoadQueryInfluencers().getEnabledFilterNames()) {
+            Filter filter = copies.enableFilter(name);
+            ((FilterImpl) session.getEnabledFilter(name)).getParameters().forEach((parameter, value) -> {
+                if (value instanceof Collection<?> list) {
+                    filter.setParameterList(parameter, list);
+                } else {
+                    filter.setParameter(parameter, value);
+                }
+            });
+        }
+        return copies;
+    }
+
+    private void compare(List<LoadedEntity> entities, SessionImplementor copies) {
+        entities.stream()
+                .collect(Collectors.groupingBy(
+                        LoadedEntity::type, Collectors.mapping(LoadedEntity::id, Collectors.toList())))
+                .forEach((type, ids) -> copies.byMultipleIds(type)
+                        .withBatchSize(Math.min(ids.size(), IDS_PER_QUERY))
+                        .multiLoad(ids));
+        Set<Object> moved = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<LoadedCollection> collections = new ArrayList<>();
+        for (LoadedEntity each : entities) {
+            Object[] stored = each.storedStateIn(copies);
+            deleted.note(each, stored == null);
+            if (stored == null || each.update(stored)) {
+                moved.add(each.entity());
+            }
+            if (stored != null) {
+                collections.addAll(each.collections(stored));
+            }
+            if (each.isLockedWhole()) {
+                settled.add(each.entity());
+            }
+        }
+        collections.forEach(collection -> collection.requireCurrent(moved));
+    }
+}
