@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.job.ScheduleDriver;
+import io.mandate.election.internal.job.OpenSchedule;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,20 +23,20 @@ import java.util.concurrent.CompletableFuture;
  * hook}. A schedule needs no thread of its own between runs. This class is thread-safe.
  */
 public final class LeaderSchedule implements AutoCloseable {
-    private final ScheduleDriver driver;
+    private final OpenSchedule schedule;
 
-    LeaderSchedule(ScheduleDriver driver) {
-        this.driver = driver;
+    LeaderSchedule(OpenSchedule schedule) {
+        this.schedule = schedule;
     }
 
     /** Returns the name that distinguishes this schedule from the other schedules of its election; empty by default. */
     public String name() {
-        return driver.name();
+        return schedule.name();
     }
 
     /** Returns the state of this schedule and its last failures, for health checks. */
     public ScheduleHealth health() {
-        return driver.health();
+        return schedule.health();
     }
 
     /**
@@ -46,7 +46,7 @@ public final class LeaderSchedule implements AutoCloseable {
      *     candidate has left the election by then
      */
     public CompletableFuture<Void> closeAsync() {
-        return driver.closeAsync();
+        return schedule.closeAsync();
     }
 
     /**
@@ -59,12 +59,12 @@ public final class LeaderSchedule implements AutoCloseable {
      */
     @Override
     public void close() {
-        driver.requireOtherThread("close()");
+        schedule.requireOtherThread("close()");
         closeAsync().join();
     }
 
     @Override
     public String toString() {
-        return driver.toString();
+        return schedule.toString();
     }
 }

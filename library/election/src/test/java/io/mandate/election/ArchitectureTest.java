@@ -73,8 +73,8 @@ class ArchitectureTest {
             .definedBy("io.mandate.election.internal.candidate")
             .layer("loop")
             .definedBy("io.mandate.election.internal.loop")
-            .layer("handover")
-            .definedBy("io.mandate.election.internal.handover")
+            .layer("jobmachine")
+            .definedBy("io.mandate.election.internal.jobmachine")
             .layer("cron")
             .definedBy("io.mandate.election.internal.cron")
             .layer("job")
@@ -197,7 +197,7 @@ class ArchitectureTest {
                     "origin",
                     "candidate",
                     "loop",
-                    "handover",
+                    "jobmachine",
                     "history",
                     "schedule",
                     "queue",
@@ -237,8 +237,8 @@ class ArchitectureTest {
                     "time",
                     "retry",
                     "values")
-            .whereLayer("handover")
-            .mayOnlyAccessLayers("time")
+            .whereLayer("jobmachine")
+            .mayOnlyAccessLayers("schedule", "store", "time", "retry", "values")
             .whereLayer("cron")
             .mayNotAccessAnyLayer()
             .whereLayer("history")

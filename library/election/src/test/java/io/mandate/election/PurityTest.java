@@ -14,7 +14,7 @@ import java.time.Clock;
             "io.mandate.election.internal.session",
             "io.mandate.election.internal.candidacy",
             "io.mandate.election.internal.schedule",
-            "io.mandate.election.internal.handover",
+            "io.mandate.election.internal.jobmachine",
             "io.mandate.election.internal.cron",
             "io.mandate.election.internal.membership",
             "io.mandate.election.internal.plan"

@@ -30,7 +30,11 @@ public enum PlantedLibraryMistake {
             "Dead holder"),
     /** A candidate whose job the leader does not have waits in silence. */
     NO_TURN_IS_ASKED_FOR(
-            ScheduleSimulation.class, "internal.job.Standby", "asksForTurn", Mistakes.AlwaysFalse.class, "J2"),
+            ScheduleSimulation.class,
+            "internal.jobmachine.JobState$Overdue",
+            "asksForTurn",
+            Mistakes.AlwaysFalse.class,
+            "J2"),
     SLOTS_ARE_SKIPPED_IN_SILENCE(
             ScheduleSimulation.class, "internal.job.JobReports", "skipped", Mistakes.Nothing.class, "J2"),
     /** A time of day follows the clocks as an interval does. */
@@ -40,10 +44,10 @@ public enum PlantedLibraryMistake {
             ScheduleSimulation.class, "internal.cron.CronFields", "isInterval", Mistakes.AlwaysFalse.class, "J2"),
     /** No other term begins before every run of the last one has returned. */
     STUCK_RUN_STOPS_ALL_JOBS(
-            ScheduleSimulation.class, "internal.job.ScheduledRun", "isStuck", Mistakes.AlwaysFalse.class, "J2"),
+            ScheduleSimulation.class, "internal.jobmachine.JobState$Late", "isStuck", Mistakes.AlwaysFalse.class, "J2"),
     /** A term is released while a run is being claimed or recorded. */
     HAND_OVER_CUTS_OFF_A_RUN(
-            RolloutSimulation.class, "internal.job.JobLeader", "isBusy", Mistakes.AlwaysFalse.class, "Drain"),
+            RolloutSimulation.class, "internal.jobmachine.Activity", "runsInTerm", Mistakes.AlwaysFalse.class, "Drain"),
     NEW_SCHEDULE_APPLIES_TO_THE_PAST(
             RolloutSimulation.class, "internal.schedule.OwnSchedule", "isInForce", Mistakes.AlwaysTrue.class, "Past"),
     /** Work that returns early at its interruption counts as done. */
@@ -82,7 +86,7 @@ public enum PlantedLibraryMistake {
     /** A refused candidate campaigns again at once, as in 0.0.3. */
     REFUSED_LEADER_SPINS(ChangeSimulation.class, "internal.candidate.Refusals", "pauseNanos", Zero.class, "Back-off"),
     /** A leader believes a record that went back, as in 0.0.3. */
-    LEADER_FORGETS_ITS_RUN(ChangeSimulation.class, "internal.job.OwnRun", "lostFrom", Empty.class, "Own slot"),
+    LEADER_FORGETS_ITS_RUN(ChangeSimulation.class, "internal.jobmachine.OwnRun", "lostFrom", Empty.class, "Own slot"),
     MOVE_LEAVES_THE_JOBS(ChangeSimulation.class, "internal.move.MoveAttempt", "copy", Done.class, "Slot lost"),
     MOVE_LEAVES_THE_SOURCE_OPEN(ChangeSimulation.class, "internal.move.MoveAttempt", "close", Done.class, "Slot twice"),
     /** An instance of an earlier deployment undoes a later move. */

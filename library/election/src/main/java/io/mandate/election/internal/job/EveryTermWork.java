@@ -6,10 +6,11 @@ import io.mandate.election.internal.candidate.Candidate;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.candidate.ElectionOptions;
 import io.mandate.election.internal.candidate.HeldTerm;
-import io.mandate.election.internal.handover.HandOverEvent;
+import io.mandate.election.internal.jobmachine.JobsEvent;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.InterruptibleRun;
 import io.mandate.election.spi.retry.LogText;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,17 +29,17 @@ final class EveryTermWork {
     private final Candidate candidate;
     private final ElectionOptions options;
     private final Scheduler scheduler;
-    private final HandOverDriver handOver;
+    private final Consumer<JobsEvent> jobs;
     private final TermAction work;
     private @Nullable InterruptibleRun run;
     private Scheduler.@Nullable Timer standsBack;
 
-    EveryTermWork(ElectionDriver election, HandOverDriver handOver, TermAction work) {
+    EveryTermWork(ElectionDriver election, Consumer<JobsEvent> jobs, TermAction work) {
         this.election = election;
         this.candidate = election.candidate();
         this.options = election.options();
         this.scheduler = election.loop().scheduler();
-        this.handOver = handOver;
+        this.jobs = jobs;
         this.work = work;
     }
 
@@ -48,7 +49,7 @@ final class EveryTermWork {
                 candidate.threads(),
                 () -> work.run(term.term()),
                 thrown -> scheduler.execute(() -> returned(term, thrown)));
-        handOver.on(new HandOverEvent.TermWorkChanged(true));
+        jobs.accept(new JobsEvent.TermWorkChanged(true));
         candidate.workers().execute(run);
     }
 
@@ -82,7 +83,7 @@ final class EveryTermWork {
                 }
             });
         }
-        handOver.on(new HandOverEvent.TermWorkChanged(false));
+        jobs.accept(new JobsEvent.TermWorkChanged(false));
     }
 
     boolean standsBack() {

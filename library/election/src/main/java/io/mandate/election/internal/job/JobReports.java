@@ -4,6 +4,7 @@ import io.mandate.election.ElectionMonitor;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.SkippedSlots;
+import io.mandate.election.internal.jobmachine.JobLog;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.SlotRecord;
 import io.mandate.election.internal.time.Moment;
@@ -19,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Says what happens to one job on this candidate: in the log, and to the monitors. Runs on the loop. */
-public final class JobReports {
+public final class JobReports implements JobLog {
     private static final Logger LOG = LoggerFactory.getLogger(JobReports.class);
 
     private final ElectionMonitor.Job job;
@@ -48,8 +49,8 @@ public final class JobReports {
         return runFailure;
     }
 
-    /** Logs the first failure of an outage. */
-    void storeFailed(Throwable cause) {
+    @Override
+    public void storeFailed(Throwable cause) {
         boolean first = storeFailure.isEmpty();
         storeFailure = String.valueOf(cause.getMessage());
         if (first && cause instanceof StoreException) {
@@ -59,18 +60,21 @@ public final class JobReports {
         }
     }
 
-    void storeAnswered() {
+    @Override
+    public void storeAnswered() {
         if (!storeFailure.isEmpty()) {
             LOG.info("schedule-goes-on {}", fields);
             storeFailure = "";
         }
     }
 
-    void recordDeleted(String key) {
+    @Override
+    public void recordDeleted(String key) {
         LOG.warn("schedule-record-deleted {} key={}", fields, LogText.word(key));
     }
 
-    void recordWentBack(Instant ran, Optional<SlotRecord> stored) {
+    @Override
+    public void recordWentBack(Instant ran, Optional<SlotRecord> stored) {
         LOG.warn(
                 "schedule-record-went-back {} ran={} stored={} cause=\"{}\" consequence=\"{}\"",
                 fields,
@@ -80,7 +84,7 @@ public final class JobReports {
                 "this candidate goes on after its own run; others may repeat slots");
     }
 
-    /** The job was read or written. */
+    @Override
     public void found(JobRecord record) {
         JobStatus status = record.status(job.name());
         if (!status.equals(reported)) {
@@ -92,7 +96,7 @@ public final class JobReports {
         }
     }
 
-    /** Logs once that a stored slot is ahead of this machine's clock. */
+    @Override
     public void ahead(Instant stored, Instant now, boolean believed) {
         if (!stored.equals(loggedAhead)) {
             loggedAhead = stored;
@@ -106,6 +110,7 @@ public final class JobReports {
         }
     }
 
+    @Override
     public void superseded(long token, long by) {
         LOG.warn("schedule-superseded {} token={} by={}", fields, token, by);
     }
@@ -114,7 +119,8 @@ public final class JobReports {
         LOG.info("schedule-not-started {} waits-for=\"{}\"", fields, LogText.escaped(waitsFor));
     }
 
-    void scheduleChanged(String from, String to, Instant since) {
+    @Override
+    public void scheduleChanged(String from, String to, Instant since) {
         LOG.info(
                 "schedule-changed {} from=\"{}\" to=\"{}\" since={}",
                 fields,
@@ -123,7 +129,8 @@ public final class JobReports {
                 since);
     }
 
-    void asksForTurn(Instant due, Moment now) {
+    @Override
+    public void asksForTurn(Instant due, Moment now) {
         if (turns.allows(now)) {
             LOG.warn(
                     "schedule-asks-for-turn {} due={} cause=\"the leader does not run this job\" remedy=\"{}\"",
@@ -133,6 +140,7 @@ public final class JobReports {
         }
     }
 
+    @Override
     public void skipped(SkippedSlots slots) {
         String line = "schedule-skipped {} slots={} first={} last={} reason={}";
         if (slots.reason() == SkippedSlots.Reason.PAUSED) {
@@ -148,7 +156,7 @@ public final class JobReports {
         monitors.accept(monitor -> monitor.runBegan(job, run));
     }
 
-    /** The work has returned within its term. */
+    @Override
     public void returned(JobRun run, @Nullable Throwable thrown) {
         runFailure = run.failure();
         if (run.result() != JobRun.Result.SUCCEEDED) {
@@ -163,17 +171,17 @@ public final class JobReports {
         monitors.accept(monitor -> monitor.runEnded(job, run));
     }
 
-    /** The work has returned after its term, or because it was interrupted for a hand-over. */
+    @Override
     public void returnedUncounted(JobRun run, String cause) {
         LOG.warn("scheduled-run-cut-off {} slot={} cause=\"{}\"", fields, run.slot(), cause);
     }
 
-    /** A guard has ended the term of the last run here. */
-    void refused(String why) {
+    @Override
+    public void refused(String why) {
         runFailure = why;
     }
 
-    /** The store has a run of an earlier term that never ended. */
+    @Override
     public void cutOff(JobRun run) {
         LOG.warn(
                 "scheduled-run-unfinished {} slot={} attempt={} candidate={}",

@@ -1,6 +1,7 @@
 package io.mandate.election.internal.job;
 
 import io.mandate.election.internal.candidate.ElectionOptions;
+import io.mandate.election.internal.jobmachine.JobSpec;
 import io.mandate.election.internal.schedule.JobPolicy;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,6 +37,10 @@ public record ScheduleSettings(
 
     String name() {
         return keys.name();
+    }
+
+    JobSpec spec() {
+        return new JobSpec(name(), keys.record(), keys.slot(), policy, initialDelay, enabled, spread, dropsLateSlots);
     }
 
     /** Whether the schedule campaigns from its start on. */

@@ -4,6 +4,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.Run;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.candidate.HeldTerm;
+import io.mandate.election.internal.jobmachine.JobsEvent;
 import io.mandate.election.internal.schedule.JobRules;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.InterruptibleRun;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
@@ -24,11 +26,12 @@ final class ScheduledRun {
 
     private static final String DRAINED = "the drain timeout has passed";
 
-    private final Job job;
+    private final OpenSchedule job;
     private final JobRun run;
+    private final HeldTerm term;
     private final Scheduler scheduler;
     private final Executor workers;
-    private final Listener listener;
+    private final Consumer<JobsEvent> jobs;
     private final InterruptibleRun thread;
     private final List<Scheduler.Timer> timers = new ArrayList<>();
     private volatile boolean begun;
@@ -37,22 +40,14 @@ final class ScheduledRun {
     private boolean drained;
     private boolean stuck;
 
-    /** Learns what becomes of a run, on the loop. */
-    interface Listener {
-        /** The work ignores its interruption. */
-        void stuck();
-
-        /** The work has returned, or has thrown. */
-        void returned(JobRun ended, @Nullable Throwable thrown);
-    }
-
-    ScheduledRun(Job job, HeldTerm term, JobRun run, ElectionDriver election, Listener listener) {
+    ScheduledRun(OpenSchedule job, HeldTerm term, JobRun run, ElectionDriver election, Consumer<JobsEvent> jobs) {
         Scheduler loop = election.loop().scheduler();
         this.job = job;
         this.run = run;
         this.scheduler = loop;
         this.workers = election.candidate().workers();
-        this.listener = listener;
+        this.jobs = jobs;
+        this.term = term;
         this.thread = new InterruptibleRun(
                 election.candidate().threads(),
                 () -> {
@@ -72,44 +67,30 @@ final class ScheduledRun {
         MDC.put("mandate.slot", shown.slot().toString());
         MDC.put("mandate.token", Long.toString(shown.term().token()));
         try {
-            job.work().run(shown);
+            job.work.run(shown);
         } finally {
             MDC.setContextMap(Objects.requireNonNullElse(before, Map.of()));
         }
     }
 
     void start() {
-        job.reports().began(run);
-        job.settings()
+        job.reports.began(run);
+        job.settings
                 .timeLimit()
                 .ifPresent(limit -> after(limit.toNanos(), () -> {
                     timedOut = true;
-                    job.reports().timedOut(run, limit);
+                    job.reports.timedOut(run, limit);
                     interrupt("its time limit has passed");
                 }));
-        job.rules()
+        job.rules
                 .overrunAfter(run)
                 .ifPresent(wait -> after(
-                        wait.toNanos(), () -> job.reports().stuck(run, "its next slot is overdue", thread.where())));
+                        wait.toNanos(), () -> job.reports.stuck(run, "its next slot is overdue", thread.where())));
         workers.execute(thread);
     }
 
     private void after(long nanos, Runnable task) {
         timers.add(scheduler.schedule(nanos, task));
-    }
-
-    Instant slot() {
-        return run.slot();
-    }
-
-    /** Whether the work was called, which it is not if the term was over before. */
-    boolean hasBegun() {
-        return begun;
-    }
-
-    /** Whether it has ignored an interruption. */
-    boolean isStuck() {
-        return stuck;
     }
 
     /** Interrupts the work because the candidate has to hand over. */
@@ -125,8 +106,8 @@ final class ScheduledRun {
             interrupted = true;
             after(STUCK_NANOS, () -> {
                 stuck = true;
-                job.reports().stuck(run, "it ignores its interruption; " + why, thread.where());
-                listener.stuck();
+                job.reports.stuck(run, "it ignores its interruption; " + why, thread.where());
+                jobs.accept(new JobsEvent.Stuck(job.name()));
             });
         }
     }
@@ -138,7 +119,7 @@ final class ScheduledRun {
         boolean stopped = thrown != null || (!stuck && thread.hasHeededInterruption());
         JobRun ended;
         if (timedOut && stopped) {
-            String failure = "interrupted after " + job.settings().timeLimit().orElseThrow();
+            String failure = "interrupted after " + job.settings.timeLimit().orElseThrow();
             ended = JobRules.ended(run, now, JobRun.Result.TIMED_OUT, failure);
         } else if (drained && stopped) {
             ended = JobRules.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
@@ -147,6 +128,6 @@ final class ScheduledRun {
         } else {
             ended = JobRules.ended(run, now, JobRun.Result.FAILED, thrown.toString());
         }
-        listener.returned(ended, thrown);
+        jobs.accept(new JobsEvent.Returned(job.name(), ended, thrown, begun, term.isOver(), term.refusal()));
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the schedules of one candidate, and its work for every term, and passes them to a {@link JobCampaign} on the
+ * Admits the schedules of one candidate, and its work for every term, and passes them to a {@link JobsDriver} on the
  * loop. The checks run on the caller's thread, so that an impossible start fails at once. Thread-safe: this object's
  * monitor guards every field.
  */
@@ -29,7 +29,7 @@ public final class Schedules {
     /** The elections of the schedules that are spread. */
     private final Set<ElectionDriver> spread = new LinkedHashSet<>();
     /** Null until the first work, which most candidates never get. */
-    private @Nullable JobCampaign campaign;
+    private @Nullable JobsDriver campaign;
 
     private boolean hasTermWork;
 
@@ -59,10 +59,10 @@ public final class Schedules {
      *
      * @throws IllegalStateException if the candidate is closed, campaigns for other work, or has no room for the name
      */
-    public synchronized ScheduleDriver start(ScheduleSettings settings, RunWork work) {
+    public synchronized OpenSchedule start(ScheduleSettings settings, RunWork work) {
         String name = settings.name();
         requireRoomFor(name);
-        ScheduleDriver started =
+        OpenSchedule started =
                 settings.spread() ? startSpread(settings, work) : campaign().start(settings, work, () -> release(name));
         names.add(name);
         if (!settings.spread()) {
@@ -72,7 +72,7 @@ public final class Schedules {
     }
 
     /** Starts a schedule in an election of its own, so that it may run on another instance than the other jobs. */
-    private ScheduleDriver startSpread(ScheduleSettings settings, RunWork work) {
+    private OpenSchedule startSpread(ScheduleSettings settings, RunWork work) {
         String name = settings.keys().spreadElection();
         ElectionDriver own = election.openForJob(name, rendezvousWeight(name));
         spread.add(own);
@@ -86,12 +86,12 @@ public final class Schedules {
                 threads.left();
             }
         };
-        ScheduleDriver started = of(own).startAlone(settings, knownHere, () -> release(settings.name()));
+        OpenSchedule started = of(own).startAlone(settings, knownHere, () -> release(settings.name()));
         started.whenClosed().thenCompose(closed -> own.closeAsync()).thenRun(() -> forget(own));
         return started;
     }
 
-    private synchronized ScheduleDriver startAlone(ScheduleSettings settings, RunWork work, Runnable stopped) {
+    private synchronized OpenSchedule startAlone(ScheduleSettings settings, RunWork work, Runnable stopped) {
         election.requireOpen();
         return campaign().start(settings, work, stopped);
     }
@@ -113,9 +113,9 @@ public final class Schedules {
         hasTermWork = true;
     }
 
-    private JobCampaign campaign() {
+    private JobsDriver campaign() {
         if (campaign == null) {
-            campaign = new JobCampaign(election);
+            campaign = new JobsDriver(election);
         }
         return campaign;
     }

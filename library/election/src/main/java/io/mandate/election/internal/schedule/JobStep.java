@@ -4,26 +4,18 @@ import io.mandate.election.JobRun;
 import io.mandate.election.SkippedSlots;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** What the leader of a job does next. */
 public sealed interface JobStep {
-    /** Calls the handler's method of this step. */
-    void accept(Handler handler);
-
-    /** One method for each step, so that a new one does not compile until it is handled. */
-    interface Handler {
-        void rest(Rest step);
-
-        void note(Note step);
-
-        void begin(Begin step);
-    }
+    /** Applies the function for this kind of step, so that a new kind does not compile until it is handled. */
+    <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin);
 
     /** Nothing is due before this time, unless an operator changes the job. */
     record Rest(Instant until) implements JobStep {
         @Override
-        public void accept(Handler handler) {
-            handler.rest(this);
+        public <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin) {
+            return rest.apply(this);
         }
     }
 
@@ -35,16 +27,16 @@ public sealed interface JobStep {
      */
     record Note(JobRecord changed, Optional<JobRun> cutOff, Optional<SkippedSlots> skipped) implements JobStep {
         @Override
-        public void accept(Handler handler) {
-            handler.note(this);
+        public <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin) {
+            return note.apply(this);
         }
     }
 
     /** Claim a slot, and run the work. */
     record Begin(Instant slot, int attempt, boolean requested) implements JobStep {
         @Override
-        public void accept(Handler handler) {
-            handler.begin(this);
+        public <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin) {
+            return begin.apply(this);
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.mandate.election.internal.job;
+package io.mandate.election.internal.jobmachine;
 
 import io.mandate.election.JobRun;
 import io.mandate.election.internal.schedule.JobRecord;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The last slot that this candidate has run. A store can lose acknowledged writes, in a failover to an asynchronous
- * standby or a restore; the candidate then goes on after this slot, and not after the stored one. Runs on the loop.
+ * standby or a restore; the candidate then goes on after this slot, and not after the stored one.
  */
 final class OwnRun {
     private @Nullable SlotRecord last;

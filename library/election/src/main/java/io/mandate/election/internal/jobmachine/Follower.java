@@ -1,0 +1,116 @@
+package io.mandate.election.internal.jobmachine;
+
+import io.mandate.election.internal.jobmachine.JobState.FindingHolder;
+import io.mandate.election.internal.jobmachine.JobState.FindingLeader;
+import io.mandate.election.internal.jobmachine.JobState.Following;
+import io.mandate.election.internal.jobmachine.JobState.Follows;
+import io.mandate.election.internal.jobmachine.JobState.Looking;
+import io.mandate.election.internal.jobmachine.JobState.Overdue;
+import io.mandate.election.internal.jobmachine.JobState.Registering;
+import io.mandate.election.internal.jobmachine.JobState.Sight;
+import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.JobRules;
+import io.mandate.election.internal.time.Moment;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Watches a job from a candidate that has it and does not lead. If the job is overdue and the leader does nothing about
+ * it, the candidate asks for a turn. It also does if its schedule is not the one in force, and no leader has the job.
+ * While nothing is overdue, that costs two reads after each slot, at most every five seconds and at least every minute.
+ * Each method returns the next state.
+ */
+record Follower(Records records, JobRules rules, Step step) {
+    /** A leader that has the job claims a slot sooner, also right after it was elected. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    /** A leader that has taken the job may have closed it since. But more likely its store is slow, or it has died. */
+    private static final Duration GRACE_OF_HOLDER = Duration.ofSeconds(15);
+
+    private static final Duration FIRST_LOOK = Duration.ofSeconds(1);
+    private static final Duration BUSY_LOOK = Duration.ofSeconds(5);
+    private static final Duration LOOK_MAX = Duration.ofMinutes(1);
+
+    JobState begin() {
+        return attended(FIRST_LOOK);
+    }
+
+    JobState look(Following state) {
+        records.readBoth();
+        return new Looking(state.overdue(), records.slot());
+    }
+
+    JobState answered(Follows state, Records.Answer answer) {
+        if (state instanceof FindingLeader finding) {
+            return leaderFound(finding, answer.leader());
+        } else if (state instanceof FindingHolder finding) {
+            return judge(finding, answer.leader());
+        }
+        boolean advanced = state instanceof Looking looking
+                && looking.before().isPresent()
+                && !looking.before().equals(records.slot());
+        return looked(state.overdue(), advanced);
+    }
+
+    private JobState looked(Overdue overdue, boolean advanced) {
+        Instant now = step.now().wallTime();
+        JobRecord job = records.current();
+        records.report(log -> log.found(job));
+        if (records.job().isEmpty()) {
+            // The job exists from now on, even if every candidate that has it is restarted before its first slot.
+            records.write(job);
+            return new Registering(overdue);
+        }
+        Optional<Instant> due = rules.dueAt(job, now);
+        Duration left = due.map(at -> Duration.between(now, at).plus(GRACE)).orElse(LOOK_MAX);
+        boolean isOverdue = left.isNegative() || left.isZero();
+        if (isOverdue || (due.isPresent() && rules.changesSchedule(job))) {
+            records.findLeader(step.election);
+            return new FindingLeader(overdue, job, isOverdue ? due : Optional.empty());
+        }
+        return attended(
+                Collections.min(List.of(LOOK_MAX, advanced ? Collections.max(List.of(left, BUSY_LOOK)) : left)));
+    }
+
+    private JobState leaderFound(FindingLeader state, long leader) {
+        JobRecord.Holder holder = state.job().holder();
+        FindingHolder next = new FindingHolder(state.overdue(), state.job(), state.due(), leader);
+        if (holder.token() == 0 || holder.election().equals(step.election)) {
+            return judge(next, leader);
+        }
+        records.findLeader(holder.election());
+        return next;
+    }
+
+    /** @param ofHolders the token of the leader of the election whose term has taken the job */
+    private JobState judge(FindingHolder state, long ofHolders) {
+        boolean held = ofHolders != 0 && ofHolders == state.job().holder().token();
+        // A leader of an earlier release takes no job, and only claims slots.
+        boolean claimed = records.slot()
+                .filter(slot -> slot.finished().isEmpty() && slot.token() == state.leader())
+                .isPresent();
+        if (claimed
+                || (held
+                        && (state.due().isEmpty()
+                                || state.job().progress().running().isPresent()))) {
+            return attended(BUSY_LOOK);
+        }
+        Moment now = step.now();
+        Overdue before = state.overdue();
+        Sight sight = new Sight(records.job(), records.slot(), state.leader(), held);
+        Moment since = sight.equals(before.sight()) ? before.since() : now;
+        boolean waited = now.nanosSince(since) >= (held ? GRACE_OF_HOLDER.plus(step.ttl) : GRACE).toNanos();
+        boolean asks = (waited && state.leader() != 0) || (before.asksForTurn() && !held);
+        if (asks && !before.asksForTurn()) {
+            records.report(log -> log.asksForTurn(state.due().orElse(now.wallTime()), now));
+        }
+        return new Following(new Overdue(sight, since, asks), step.after(GRACE));
+    }
+
+    private JobState attended(Duration pause) {
+        return new Following(new Overdue(null, step.now(), false), step.after(pause));
+    }
+}

@@ -1,0 +1,55 @@
+package io.mandate.election.internal.jobmachine;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.SkippedSlots;
+import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.JobStep;
+import io.mandate.election.internal.schedule.SlotRecord;
+import io.mandate.election.internal.time.Moment;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What a job tells the log and the monitors. */
+public interface JobLog {
+    /** Logs the first failure of an outage. */
+    void storeFailed(Throwable cause);
+
+    void storeAnswered();
+
+    void recordDeleted(String key);
+
+    void recordWentBack(Instant ran, Optional<SlotRecord> stored);
+
+    /** The job was read or written. */
+    void found(JobRecord record);
+
+    /** Logs once that a stored slot is ahead of this machine's clock. */
+    void ahead(Instant stored, Instant now, boolean believed);
+
+    void superseded(long token, long by);
+
+    void scheduleChanged(String from, String to, Instant since);
+
+    void asksForTurn(Instant due, Moment now);
+
+    void skipped(SkippedSlots slots);
+
+    /** The work has returned within its term. */
+    void returned(JobRun run, @Nullable Throwable thrown);
+
+    /** The work has returned after its term, or because it was interrupted for a hand-over. */
+    void returnedUncounted(JobRun run, String cause);
+
+    /** A guard has ended the term of the last run here. */
+    void refused(String why);
+
+    /** The store has a run of an earlier term that never ended. */
+    void cutOff(JobRun run);
+
+    /** Reports the runs and slots that a note gives up. */
+    default void noted(JobStep.Note note) {
+        note.cutOff().ifPresent(this::cutOff);
+        note.skipped().ifPresent(this::skipped);
+    }
+}

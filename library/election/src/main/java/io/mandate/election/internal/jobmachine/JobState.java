@@ -1,0 +1,98 @@
+package io.mandate.election.internal.jobmachine;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.schedule.Control;
+import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.JobRules.Obstacle;
+import io.mandate.election.internal.schedule.SlotRecord;
+import io.mandate.election.internal.time.Moment;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one job. Each awaits one thing: the store's answer, a time, its work, or its candidate.
+ * {@code Transitions} has the table.
+ */
+sealed interface JobState {
+    /** A state with a timer. */
+    sealed interface Timed extends JobState {
+        Moment wakeAt();
+    }
+
+    /** A state of a {@code Follower}. */
+    sealed interface Follows extends JobState {
+        Overdue overdue();
+    }
+
+    /** A state in which a leader reads or writes the records, and has no run. */
+    sealed interface Reads extends JobState {}
+
+    /** A state with a run of the present term. */
+    sealed interface Runs extends JobState {
+        /** When the run became due. */
+        Instant due();
+
+        JobRun run();
+    }
+
+    /** What a follower has seen of an overdue job. All of it stays the same unless a leader attends to the job. */
+    record Sight(Optional<JobRecord> job, Optional<SlotRecord> slot, long leader, boolean held) {}
+
+    /** Since when a follower has had a sight, if it has one. */
+    record Overdue(@Nullable Sight sight, Moment since, boolean asksForTurn) {}
+
+    record Unready() implements JobState {}
+
+    record Delayed(Moment wakeAt) implements Timed {}
+
+    record Following(Overdue overdue, Moment wakeAt) implements Follows, Timed {}
+
+    record Looking(Overdue overdue, Optional<SlotRecord> before) implements Follows {}
+
+    record Registering(Overdue overdue) implements Follows {}
+
+    /** Without a slot that is due, the job only waits for a leader to adopt this candidate's schedule. */
+    record FindingLeader(Overdue overdue, JobRecord job, Optional<Instant> due) implements Follows {}
+
+    record FindingHolder(Overdue overdue, JobRecord job, Optional<Instant> due, long leader) implements Follows {}
+
+    record Reading() implements Reads {}
+
+    /** A term of another election has taken the job, which is spread on some candidates and not on others. */
+    record CheckingHolder() implements Reads {}
+
+    record Yielding(String election, Moment wakeAt) implements Timed {}
+
+    record Taking(Instant decidedAt) implements Reads {}
+
+    /** A long wait is cut into several, between which the job's record is read. */
+    record Waiting(Instant until, Moment wakeAt, boolean refreshes) implements Timed {}
+
+    record Refreshing() implements Reads {}
+
+    record Noting(JobRecord changed, Control before, Instant decidedAt) implements Reads {}
+
+    /** A run is due, but the candidate hands over, or the job is being closed. */
+    record Held(Instant due) implements JobState {}
+
+    record Beginning(Instant due, JobRun run) implements Runs {}
+
+    record Claiming(Instant due, JobRun run) implements Runs {}
+
+    record Running(Instant due, JobRun run, boolean isStuck) implements Runs {}
+
+    record RecordingEnd(Instant due, JobRun run, Duration retryPause, Obstacle obstacle) implements Runs {}
+
+    record RecordingSlot(Instant due, JobRun run) implements Runs {}
+
+    /** The slot record keeps the claim without an end, as after a crash. */
+    record RecordingCutOff(Instant due, JobRun run, Instant end) implements Runs {}
+
+    /** The term is over, and the work has not returned. */
+    record Late(Instant slot, boolean isStuck) implements JobState {}
+
+    /** The job sends no more requests in this term. */
+    record Retired() implements JobState {}
+}

@@ -1,0 +1,260 @@
+package io.mandate.election.internal.jobmachine;
+
+import io.mandate.election.internal.time.Moment;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The jobs of one candidate. Pure: events in, effects out, no clock, thread or store of its own. Confined to one thread
+ * at a time.
+ *
+ * <p>Each {@link Job} has a {@link JobState}, which changes as {@link Transitions} lists. In a term its {@link Leader}
+ * runs the slots, and otherwise its {@link Follower} watches them. The {@link HandOver} reads those states.
+ *
+ * <p>What concerns all jobs is settled by a tick that follows the event at once. So many jobs that end together cost
+ * one pass, and a job that replaces a closed one keeps the term.
+ */
+public final class JobsMachine {
+    /** The open jobs by name, in the order of their opening. */
+    private final Map<String, Job> jobs = new LinkedHashMap<>();
+
+    private final Events events = new Events();
+    private final Step step;
+    private final HandOver handOver;
+    private final Duration drainTimeout;
+    private @Nullable JobTerm term;
+    private boolean termWorkRuns;
+    private boolean asksForTurn;
+    private boolean unsettled;
+
+    /** The tick that was asked for. Nothing is due before it. */
+    private @Nullable Moment wakeAt;
+
+    public JobsMachine(String election, Duration ttl, Duration drainTimeout, RandomGenerator random) {
+        this.step = new Step(election, ttl, random);
+        this.handOver = new HandOver(jobs.values(), step);
+        this.drainTimeout = drainTimeout;
+    }
+
+    /**
+     * Returns the effects of an event at this moment.
+     *
+     * @param termIsOver by the clocks or by a guard, of which the event may still be on its way
+     */
+    public List<JobsEffect> on(JobsEvent event, Moment now, boolean termIsOver) {
+        List<JobsEffect> effects = step.begin(now, termIsOver);
+        if (event instanceof JobsEvent.Tick) {
+            wakeAt = null;
+        }
+        Moment planned = wakeAt;
+        event.accept(events);
+        wakeBy(unsettled ? now : handOver.wakeAt());
+        if (wakeAt != null && !wakeAt.equals(planned)) {
+            effects.add(new JobsEffect.WakeAt(wakeAt));
+        }
+        return effects;
+    }
+
+    /** Returns whether the candidate has a term from which it has not resigned. */
+    public boolean keepsLeading() {
+        return handOver.keepsLeading();
+    }
+
+    /** Returns whether the candidate has to campaign for a job. */
+    public boolean needsTerms() {
+        return jobs.values().stream().anyMatch(job -> job.hasStarted() && !job.isClosing());
+    }
+
+    /** Returns whether a run is being claimed, executed or recorded, in this term or an earlier one. */
+    public boolean hasRun() {
+        return handOver.any(Activity::hasRun);
+    }
+
+    Optional<JobState> stateOf(String job) {
+        return Optional.ofNullable(jobs.get(job)).map(Job::state);
+    }
+
+    private void wakeBy(@Nullable Moment when) {
+        if (when != null && (wakeAt == null || when.nanosSince(wakeAt) < 0)) {
+            wakeAt = when;
+        }
+    }
+
+    /** A job that takes up work ends no wait, and may finish storing which slots it has skipped. */
+    private void change(@Nullable Job job, Consumer<Job> transition) {
+        if (job == null) {
+            return;
+        }
+        Activity before = job.activity();
+        try {
+            transition.accept(job);
+        } catch (RuntimeException defect) {
+            // The other jobs of this event count on their effects.
+            job.retire();
+            step.add(new JobsEffect.Rethrow(defect));
+        }
+        unsettled |= job.activity() != before && job.activity() != Activity.READING;
+        step.add(new JobsEffect.Show(job.spec.name(), job.health()));
+        wakeBy(job.wakeAt());
+    }
+
+    private void changeAll(Consumer<Job> transition) {
+        jobs.values().forEach(job -> change(job, transition));
+    }
+
+    private List<Job> jobsThat(Predicate<Job> wanted) {
+        return jobs.values().stream().filter(wanted).toList();
+    }
+
+    private @Nullable Job awaiting(String name, long attempt) {
+        Job job = jobs.get(name);
+        return job != null && job.records.awaits(attempt) ? job : null;
+    }
+
+    private void drain(Job job) {
+        if (job.drainOverdue()) {
+            // To the other candidates the run seems to be under way for as long as this term lasts.
+            handOver.outranked(true);
+        }
+    }
+
+    private void settle() {
+        unsettled = false;
+        for (Job closed : jobsThat(job -> job.isClosing() && !job.activity().hasRun())) {
+            jobs.remove(closed.spec.name());
+            step.add(new JobsEffect.Stop(closed.spec.name()));
+        }
+        if (handOver.advance(termWorkRuns)) {
+            changeAll(Job::termReleased);
+            step.add(new JobsEffect.Release());
+        }
+        jobsThat(Job::mayResume).forEach(held -> change(held, Job::resume));
+        if (asksForTurn != handOver.any(Activity.ASKING_FOR_TURN::equals)) {
+            asksForTurn = !asksForTurn;
+            step.add(new JobsEffect.AskForTurn(asksForTurn));
+        }
+    }
+
+    private final class Events implements JobsEvent.Handler {
+        @Override
+        public void termBegan(JobsEvent.TermBegan event) {
+            handOver.termBegan();
+            term = event.term();
+            changeAll(job -> job.termChanged(term));
+            unsettled = true;
+        }
+
+        @Override
+        public void outranked(JobsEvent.Outranked event) {
+            handOver.outranked(event.outranked());
+            unsettled = true;
+        }
+
+        @Override
+        public void askedToFinish(JobsEvent.AskedToFinish event) {
+            handOver.askedToFinish();
+            unsettled = true;
+        }
+
+        @Override
+        public void drainOverdue(JobsEvent.DrainOverdue event) {
+            changeAll(JobsMachine.this::drain);
+        }
+
+        @Override
+        public void termEnded(JobsEvent.TermEnded event) {
+            handOver.termEnded();
+            term = null;
+            changeAll(job -> job.termChanged(null));
+            unsettled = true;
+        }
+
+        @Override
+        public void termWorkChanged(JobsEvent.TermWorkChanged event) {
+            termWorkRuns = event.running();
+            unsettled = true;
+        }
+
+        @Override
+        public void opened(JobsEvent.Opened event) {
+            String name = event.spec().name();
+            Job opened = new Job(event.spec(), step, due -> handOver.allows(name, due));
+            jobs.put(name, opened);
+            if (event.isReady()) {
+                change(opened, job -> job.start(term));
+            }
+        }
+
+        @Override
+        public void ready(JobsEvent.Ready event) {
+            change(jobs.get(event.job()), Job::ready);
+        }
+
+        @Override
+        public void closing(JobsEvent.Closing event) {
+            change(jobs.get(event.job()), job -> job.close(drainTimeout));
+            unsettled = true;
+        }
+
+        @Override
+        public void changed(JobsEvent.Changed event) {
+            change(jobs.get(event.job()), Job::changed);
+        }
+
+        @Override
+        public void answered(JobsEvent.Answered event) {
+            change(awaiting(event.job(), event.attempt()), job -> job.answered(job.records.answered(event.entry())));
+        }
+
+        @Override
+        public void leaderFound(JobsEvent.LeaderFound event) {
+            change(
+                    awaiting(event.job(), event.attempt()),
+                    job -> job.answered(Optional.of(job.records.leaderFound(event.token()))));
+        }
+
+        @Override
+        public void failed(JobsEvent.Failed event) {
+            change(awaiting(event.job(), event.attempt()), job -> {
+                job.records.failed(event.cause());
+                job.answered(Optional.empty());
+            });
+        }
+
+        @Override
+        public void listingFailed(JobsEvent.ListingFailed event) {
+            change(jobs.get(event.job()), job -> job.records.listingFailed());
+        }
+
+        @Override
+        public void stuck(JobsEvent.Stuck event) {
+            change(jobs.get(event.job()), Job::stuck);
+        }
+
+        @Override
+        public void returned(JobsEvent.Returned event) {
+            change(jobs.get(event.job()), job -> job.returned(event, term));
+        }
+
+        @Override
+        public void tick(JobsEvent.Tick event) {
+            jobsThat(job -> step.isDue(job.wakeAt())).forEach(due -> change(due, job -> job.woke(term)));
+            jobsThat(job -> step.isDue(job.drainAt())).forEach(due -> change(due, JobsMachine.this::drain));
+            if (unsettled || step.isDue(handOver.wakeAt())) {
+                settle();
+            }
+            wakeAt = null;
+            for (Job job : jobs.values()) {
+                wakeBy(job.wakeAt());
+                wakeBy(job.drainAt());
+            }
+        }
+    }
+}

@@ -1,0 +1,392 @@
+package io.mandate.election.internal.jobmachine;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.MissedRuns;
+import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.jobmachine.JobState.Beginning;
+import io.mandate.election.internal.jobmachine.JobState.CheckingHolder;
+import io.mandate.election.internal.jobmachine.JobState.Claiming;
+import io.mandate.election.internal.jobmachine.JobState.Held;
+import io.mandate.election.internal.jobmachine.JobState.Noting;
+import io.mandate.election.internal.jobmachine.JobState.Reading;
+import io.mandate.election.internal.jobmachine.JobState.RecordingCutOff;
+import io.mandate.election.internal.jobmachine.JobState.RecordingEnd;
+import io.mandate.election.internal.jobmachine.JobState.RecordingSlot;
+import io.mandate.election.internal.jobmachine.JobState.Refreshing;
+import io.mandate.election.internal.jobmachine.JobState.Retired;
+import io.mandate.election.internal.jobmachine.JobState.Running;
+import io.mandate.election.internal.jobmachine.JobState.Runs;
+import io.mandate.election.internal.jobmachine.JobState.Taking;
+import io.mandate.election.internal.jobmachine.JobState.Waiting;
+import io.mandate.election.internal.jobmachine.JobState.Yielding;
+import io.mandate.election.internal.schedule.Control;
+import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.JobRules;
+import io.mandate.election.internal.schedule.JobRules.Obstacle;
+import io.mandate.election.internal.schedule.JobStep;
+import io.mandate.election.internal.schedule.SlotRecord;
+import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.store.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Runs one job in one term. The methods are in the order of a slot, and each returns the next state.
+ *
+ * <p>A leader first writes its token into the job's record, so no earlier term can write there any more. Then it does
+ * what {@link JobRules#step} says. A run has four writes: its begin in the job's record, which fails if an operator has
+ * paused the job; the claim in the slot record, which only one leader of any release can win; and after the work, its
+ * end in both, in the same order. If another term has written in between, the leader reads both again.
+ *
+ * <p>A run that an operator requests also begins while the job is paused, and writes only the job's record.
+ *
+ * @param mayBegin whether the hand-over allows a run that became due at a time
+ */
+record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step step, Predicate<Instant> mayBegin) {
+    /** The longest timer: the wall clock may be set while a timer waits, and word of a change may be lost. */
+    private static final Duration LOOK_MAX = Duration.ofSeconds(30);
+
+    /** How often to look whether the term of another election still has the job. */
+    private static final Duration OTHER_HOLDER_LOOK = Duration.ofSeconds(2);
+
+    private static final Backoff RETRIES = Backoff.between(Duration.ofSeconds(1), JobRules.RETRY_PAUSE_MAX);
+
+    /** A change of the job's record is made again if an operator has written first. */
+    JobState answered(JobState state, Records.Answer answer) {
+        boolean written = answer.written();
+        if (state instanceof Reading) {
+            return checkHolder();
+        } else if (state instanceof CheckingHolder) {
+            return holderChecked(answer.leader());
+        } else if (state instanceof Taking taking) {
+            return written ? taken(taking.decidedAt()) : read();
+        } else if (!isMine()) {
+            return lostJob();
+        } else if (state instanceof Refreshing) {
+            return decide(now());
+        } else if (state instanceof Noting noting) {
+            return written ? decide(noting.decidedAt()) : writeNote(noting);
+        } else if (state instanceof Beginning beginning) {
+            return written ? claim(beginning) : writeBegin(beginning);
+        } else if (state instanceof Claiming claiming) {
+            return written ? claimed(claiming) : lostSlot();
+        } else if (state instanceof RecordingEnd recording) {
+            return written ? endSlot(recording) : writeEnd(recording);
+        } else if (state instanceof RecordingSlot) {
+            return written ? decide(now()) : lostSlot();
+        } else if (state instanceof RecordingCutOff recording) {
+            return written ? decide(now()) : writeCutOff(recording);
+        }
+        throw new AssertionError(state + " has sent no request");
+    }
+
+    // 1. Take the job.
+
+    JobState read() {
+        records.readBoth();
+        return new Reading();
+    }
+
+    private JobState checkHolder() {
+        JobRecord.Holder holder = records.job().map(JobRecord::holder).orElse(null);
+        if (holder == null || holder.token() == 0) {
+            return take();
+        } else if (!holder.election().equals(step.election)) {
+            records.findLeader(holder.election());
+            return new CheckingHolder();
+        } else if (holder.token() <= term.token()) {
+            return take();
+        } else if (TermOrigin.counterOf(term.origin().writer()) == 0) {
+            // Another term helps only if this one has begun without knowing the store's moves.
+            return endTerm(Optional.of(new Refusal(
+                    "job " + spec.name(), term.token(), holder.token(), "a later move", StoreException.class)));
+        }
+        records.refuse("a term with the larger token " + holder.token() + " has the job; " + Refusal.REMEDY);
+        return new Reading();
+    }
+
+    /**
+     * After a move, the elections that are to run the jobs have the larger tokens, and a resource that they have
+     * written refuses the others. So a job stays with them through a change of their leader. It is taken before a slot
+     * is too late, because a deployment without guards may have changed the spreading without a move.
+     */
+    private JobState holderChecked(long itsLeader) {
+        JobRecord.Holder holder = stored().holder();
+        Instant tooLate = now().minus(spec.policy().lateTolerance().dividedBy(2));
+        boolean awaitsSuccessor = term.token() != term.origin().creation()
+                && holder.token() > term.token()
+                && rules.dueAt(records.current(), now())
+                        .filter(tooLate::isAfter)
+                        .isEmpty();
+        return itsLeader == holder.token() || awaitsSuccessor
+                ? new Yielding(holder.election(), step.after(OTHER_HOLDER_LOOK))
+                : take();
+    }
+
+    private JobState take() {
+        Instant now = now();
+        Optional<SlotRecord> slot = records.slot();
+        slot.ifPresent(claim -> reportIfAhead(claim.slot(), now));
+        records.ownRun.lostFrom(slot).ifPresent(own -> records.report(log -> log.recordWentBack(own.slot(), slot)));
+        JobRecord found = records.current();
+        JobRecord taken = rules.taken(found, step.election, term.token(), now);
+        if (rules.changesSchedule(found)) {
+            records.report(log -> log.scheduleChanged(
+                    found.holder().schedule(), taken.holder().schedule(), now));
+        }
+        records.ownRun.decided(taken);
+        records.write(taken);
+        return new Taking(now);
+    }
+
+    private JobState taken(Instant decidedAt) {
+        Optional<JobStep> first =
+                spec.dropsLateSlots() ? rules.withoutLateSlots(stored(), decidedAt) : Optional.empty();
+        return first.isPresent() ? follow(first.get(), decidedAt) : decide(now());
+    }
+
+    // 2. Wait for a slot, and count those that do not run.
+
+    private JobState decide(Instant at) {
+        JobRecord job = stored();
+        if (step.termIsOver()) {
+            return new Retired();
+        } else if (records.ownRun.isAheadOf(job)) {
+            return read();
+        }
+        records.report(log -> log.found(job));
+        reportIfAhead(job.progress().through(), at);
+        return follow(rules.step(job, at), at);
+    }
+
+    private JobState follow(JobStep next, Instant decidedAt) {
+        return next.match(this::rest, note -> note(note, decidedAt), begin -> begin(begin, decidedAt));
+    }
+
+    private JobState rest(JobStep.Rest rest) {
+        if (records.mayBeOutdated()) {
+            return refresh();
+        }
+        Duration left = Duration.between(now(), rest.until());
+        return left.compareTo(LOOK_MAX) <= 0 && !stored().control().paused()
+                ? new Waiting(rest.until(), step.after(left.isNegative() ? Duration.ZERO : left), false)
+                : new Waiting(rest.until(), step.after(LOOK_MAX), true);
+    }
+
+    JobState woke(Waiting state) {
+        return state.refreshes() ? refresh() : decide(now());
+    }
+
+    JobState refresh() {
+        records.setOutdated(false);
+        records.readJob();
+        return new Refreshing();
+    }
+
+    /**
+     * Reports first: a slot that is reported twice does less harm than one that is lost in silence. The next decision
+     * has the same time, or a slow store would make each next slot too late in turn.
+     */
+    private JobState note(JobStep.Note note, Instant decidedAt) {
+        records.report(log -> log.noted(note));
+        records.ownRun.decided(note.changed());
+        return writeNote(new Noting(note.changed(), stored().control(), decidedAt));
+    }
+
+    private JobState writeNote(Noting state) {
+        Control control = stored().control();
+        return writes(
+                        control.equals(state.before())
+                                ? state.changed()
+                                : state.changed().with(control))
+                ? state
+                : decide(state.decidedAt());
+    }
+
+    // 3. Claim the slot.
+
+    private JobState begin(JobStep.Begin begin, Instant decidedAt) {
+        Instant due = begin.slot().isBefore(decidedAt) ? begin.slot() : decidedAt;
+        return mayBegin.test(due)
+                ? writeBegin(new Beginning(due, JobRules.running(begin, term.candidate(), now())))
+                : new Held(due);
+    }
+
+    private JobState writeBegin(Beginning state) {
+        return writes(JobRules.begun(stored(), state.run())) ? state : claim(state);
+    }
+
+    private JobState claim(Beginning state) {
+        JobRecord job = stored();
+        records.report(log -> log.found(job));
+        if (job.progress().running().isEmpty()) {
+            return decide(now());
+        } else if (state.run().requested()) {
+            return run(state.due(), state.run());
+        }
+        records.write(slotOf(state.run()));
+        return new Claiming(state.due(), state.run());
+    }
+
+    /** A claim that has failed is not repeated if its run may not begin any more. */
+    JobState claimFailed(Runs state) {
+        if (mayBegin.test(state.due())) {
+            return state;
+        }
+        records.abandon();
+        return new Held(state.due());
+    }
+
+    private JobState claimed(Claiming state) {
+        records.ownRun.began(slotOf(state.run()));
+        return run(state.due(), state.run());
+    }
+
+    // 4. Run the work.
+
+    /** The time that the claim has taken is no part of the run. */
+    private JobState run(Instant due, JobRun claimed) {
+        JobStep.Begin begin = new JobStep.Begin(claimed.slot(), claimed.attempt(), claimed.requested());
+        step.add(new JobsEffect.StartWork(spec.name(), JobRules.running(begin, term.candidate(), now())));
+        return new Running(due, claimed, false);
+    }
+
+    JobState returned(Running state, JobsEvent.Returned work) {
+        JobRun run = work.run();
+        if (run.result() == JobRun.Result.CUT_OFF) {
+            uncounted(work, run.failure());
+            JobStep.Note drained = rules.drained(stored(), run, now());
+            records.report(log -> log.noted(drained));
+            return writeCutOff(new RecordingCutOff(state.due(), run, now()));
+        }
+        Throwable thrown = work.thrown();
+        Optional<Refusal> refusal = work.refusal().filter(last -> thrown != null && last.isKindOf(thrown));
+        JobRun ended = refusal.map(by -> JobRules.ended(run, run.ended(), run.result(), by.text()))
+                .orElse(run);
+        records.report(log -> log.returned(ended, thrown));
+        if (!run.requested() && (refusal.isPresent() || rules.mayRetry(run))) {
+            // If the term ends before this is stored, the next one must not take the slot for done.
+            records.ownRun.undone();
+        } else if (!run.requested()) {
+            records.ownRun.ended(slotOf(ended), ended);
+        }
+        Obstacle other = thrown instanceof DatabaseOutageException ? Obstacle.OUTAGE : Obstacle.NONE;
+        Duration retryPause = RETRIES.pause(run.attempt() - 1, step.random);
+        return writeEnd(
+                new RecordingEnd(state.due(), ended, retryPause, refusal.isPresent() ? Obstacle.REFUSAL : other));
+    }
+
+    // 5. Record its end.
+
+    private JobState writeEnd(RecordingEnd state) {
+        return writes(rules.returned(stored(), state.run(), state.retryPause(), state.obstacle()))
+                ? state
+                : endSlot(state);
+    }
+
+    private JobState endSlot(RecordingEnd state) {
+        if (state.run().requested()) {
+            return decide(now());
+        }
+        records.write(slotOf(state.run()));
+        return new RecordingSlot(state.due(), state.run());
+    }
+
+    // A run can be cut off, and another term can write.
+
+    private JobState writeCutOff(RecordingCutOff state) {
+        return stored().progress().running().isPresent()
+                        && writes(rules.drained(stored(), state.run(), state.end())
+                                .changed())
+                ? state
+                : decide(now());
+    }
+
+    /** The next leader counts the run. If a guard has ended the term, only this one knows why, and records it. */
+    void returnedLate(JobsEvent.Returned work) {
+        uncounted(work, "its term is over");
+        if (work.thrown() != null && work.refusal().isPresent()) {
+            String why = work.refusal().get().text();
+            records.report(log -> log.refused(why));
+            if (!work.run().requested()) {
+                records.ownRun.undone();
+            }
+            records.offer(rules.refused(stored(), work.run(), why, now()));
+        }
+    }
+
+    private void uncounted(JobsEvent.Returned work, String why) {
+        JobRun run = work.run();
+        boolean done = work.hasBegun() && work.thrown() == null && run.result() != JobRun.Result.CUT_OFF;
+        if (!done && !run.requested() && spec.policy().missedRuns() == MissedRuns.CATCH_UP) {
+            records.ownRun.undone();
+        }
+        records.report(log -> log.returnedUncounted(run, why));
+    }
+
+    boolean isMine() {
+        return holderInThisElection() == term.token();
+    }
+
+    private long holderInThisElection() {
+        return records.job()
+                .map(JobRecord::holder)
+                .filter(holder -> holder.election().equals(step.election))
+                .map(JobRecord.Holder::token)
+                .orElse(0L);
+    }
+
+    private JobState lostJob() {
+        return lostTo(holderInThisElection());
+    }
+
+    /** The slot record does not say of which election its token is. */
+    private JobState lostSlot() {
+        return lostTo(spec.spread() ? 0 : records.slot().orElseThrow().token());
+    }
+
+    /** A late write of an earlier leader counts, and this leader continues after it. */
+    private JobState lostTo(long token) {
+        if (token <= term.token()) {
+            return read();
+        }
+        records.report(log -> log.superseded(term.token(), token));
+        return endTerm(Optional.empty());
+    }
+
+    private JobState endTerm(Optional<Refusal> refusal) {
+        step.add(new JobsEffect.EndTerm(refusal));
+        return new Retired();
+    }
+
+    /** Writes the job's record, or returns false if it has this value already. */
+    private boolean writes(JobRecord changed) {
+        boolean differs = !changed.equals(stored());
+        if (differs) {
+            records.write(changed);
+        }
+        return differs;
+    }
+
+    private void reportIfAhead(Instant stored, Instant now) {
+        if (rules.isAhead(stored, now)) {
+            records.report(log -> log.ahead(stored, now, rules.isBelieved(stored, now)));
+        }
+    }
+
+    private SlotRecord slotOf(JobRun run) {
+        return new SlotRecord(run.slot(), term.token(), run.ended());
+    }
+
+    private JobRecord stored() {
+        return records.job().orElseThrow();
+    }
+
+    private Instant now() {
+        return step.now().wallTime();
+    }
+}

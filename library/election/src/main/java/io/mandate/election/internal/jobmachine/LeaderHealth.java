@@ -1,0 +1,86 @@
+package io.mandate.election.internal.jobmachine;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.ScheduleHealth;
+import io.mandate.election.internal.jobmachine.JobState.Beginning;
+import io.mandate.election.internal.jobmachine.JobState.Claiming;
+import io.mandate.election.internal.jobmachine.JobState.Held;
+import io.mandate.election.internal.jobmachine.JobState.Late;
+import io.mandate.election.internal.jobmachine.JobState.Noting;
+import io.mandate.election.internal.jobmachine.JobState.RecordingCutOff;
+import io.mandate.election.internal.jobmachine.JobState.Refreshing;
+import io.mandate.election.internal.jobmachine.JobState.Retired;
+import io.mandate.election.internal.jobmachine.JobState.Running;
+import io.mandate.election.internal.jobmachine.JobState.Runs;
+import io.mandate.election.internal.jobmachine.JobState.Timed;
+import io.mandate.election.internal.jobmachine.JobState.Waiting;
+import io.mandate.election.internal.jobmachine.JobState.Yielding;
+import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.time.Moment;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of a job in a term, as a function of its state.
+ *
+ * @param own the job's record, if this term has taken it
+ */
+record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
+    /** @param retryAt null unless the state's request has failed */
+    JobHealth with(@Nullable Moment retryAt) {
+        Optional<Instant> slot = own.flatMap(job -> job.progress().running())
+                .map(JobRun::slot)
+                .or(this::repeated)
+                .or(() -> own.flatMap(job -> job.progress().next()));
+        return retryAt == null
+                ? new JobHealth(kind(), waitsFor(), slot, false)
+                : new JobHealth(kind(), "the store, which it asks again at " + retryAt.wallTime(), slot, true);
+    }
+
+    private Optional<Instant> repeated() {
+        return own.flatMap(job -> job.progress().repeat()).map(JobRecord.Repeat::slot);
+    }
+
+    private ScheduleHealth.State kind() {
+        if (state instanceof Running || state instanceof Late) {
+            return ScheduleHealth.State.RUNNING;
+        } else if (state instanceof Timed) {
+            return repeated().isPresent() ? ScheduleHealth.State.RUNNING : ScheduleHealth.State.WAITING;
+        }
+        return state instanceof Held || state instanceof Retired
+                ? ScheduleHealth.State.CAMPAIGNING
+                : ScheduleHealth.State.ASKING_STORE;
+    }
+
+    private String waitsFor() {
+        if (state instanceof Yielding yielding) {
+            return "the leader of election " + yielding.election() + " to give up the job";
+        } else if (state instanceof Waiting waiting) {
+            String what = repeated().isPresent() ? "the time to run its work again, at " : "the slot at ";
+            return own.orElseThrow().control().paused() ? "an operator to resume it" : what + waiting.until();
+        } else if (state instanceof Held) {
+            return "the hand-over of election " + election;
+        } else if (state instanceof Running) {
+            return "its work to return";
+        } else if (state instanceof Late late) {
+            return "its run of " + late.slot() + " to return, whose term is over";
+        }
+        return state instanceof Retired ? "the end of its term" : "the store, to " + request();
+    }
+
+    private String request() {
+        if (state instanceof Refreshing) {
+            return "read whether the job was changed";
+        } else if (state instanceof Noting) {
+            return "record which slots do not run";
+        } else if (state instanceof Beginning || state instanceof Claiming) {
+            return "claim the slot at " + ((Runs) state).run().slot();
+        } else if (state instanceof RecordingCutOff recording) {
+            return "record that the run of " + recording.run().slot() + " was cut off";
+        }
+        return state instanceof Runs runs
+                ? "record that the slot at " + runs.run().slot() + " was run"
+                : "read which slot was run last";
+    }
+}

@@ -1,0 +1,59 @@
+package io.mandate.election.internal.jobmachine;
+
+import io.mandate.election.internal.time.Moment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The candidate's settings, and the time and the effects of the event that its machine is handling. */
+final class Step {
+    final String election;
+    final Duration ttl;
+    final RandomGenerator random;
+    private List<JobsEffect> effects = new ArrayList<>();
+    private Moment now = new Moment(0, 0);
+    private boolean termIsOver;
+
+    /** Counts for all jobs, because a job can follow a closed one of its name. */
+    private long attempts;
+
+    Step(String election, Duration ttl, RandomGenerator random) {
+        this.election = election;
+        this.ttl = ttl;
+        this.random = random;
+    }
+
+    /** Returns the list that gets the effects of the next event. */
+    List<JobsEffect> begin(Moment at, boolean withoutTerm) {
+        now = at;
+        termIsOver = withoutTerm;
+        effects = new ArrayList<>();
+        return effects;
+    }
+
+    Moment now() {
+        return now;
+    }
+
+    Moment after(Duration pause) {
+        return now.plusNanos(pause.toNanos());
+    }
+
+    boolean isDue(@Nullable Moment when) {
+        return when != null && now.nanosSince(when) >= 0;
+    }
+
+    boolean termIsOver() {
+        return termIsOver;
+    }
+
+    long nextAttempt() {
+        return ++attempts;
+    }
+
+    void add(JobsEffect effect) {
+        effects.add(effect);
+    }
+}

@@ -1,0 +1,82 @@
+package io.mandate.election.internal.jobmachine;
+
+import io.mandate.election.internal.jobmachine.JobState.Beginning;
+import io.mandate.election.internal.jobmachine.JobState.CheckingHolder;
+import io.mandate.election.internal.jobmachine.JobState.Claiming;
+import io.mandate.election.internal.jobmachine.JobState.Delayed;
+import io.mandate.election.internal.jobmachine.JobState.FindingHolder;
+import io.mandate.election.internal.jobmachine.JobState.FindingLeader;
+import io.mandate.election.internal.jobmachine.JobState.Following;
+import io.mandate.election.internal.jobmachine.JobState.Held;
+import io.mandate.election.internal.jobmachine.JobState.Late;
+import io.mandate.election.internal.jobmachine.JobState.Looking;
+import io.mandate.election.internal.jobmachine.JobState.Noting;
+import io.mandate.election.internal.jobmachine.JobState.Reading;
+import io.mandate.election.internal.jobmachine.JobState.RecordingCutOff;
+import io.mandate.election.internal.jobmachine.JobState.RecordingEnd;
+import io.mandate.election.internal.jobmachine.JobState.RecordingSlot;
+import io.mandate.election.internal.jobmachine.JobState.Refreshing;
+import io.mandate.election.internal.jobmachine.JobState.Registering;
+import io.mandate.election.internal.jobmachine.JobState.Retired;
+import io.mandate.election.internal.jobmachine.JobState.Running;
+import io.mandate.election.internal.jobmachine.JobState.Taking;
+import io.mandate.election.internal.jobmachine.JobState.Unready;
+import io.mandate.election.internal.jobmachine.JobState.Waiting;
+import io.mandate.election.internal.jobmachine.JobState.Yielding;
+import io.mandate.election.internal.schedule.JobStep;
+import java.util.Map;
+import java.util.Set;
+
+/** The transitions of a job. Besides these, a state may stay, and every state may lead to a {@link #ROLE}. */
+final class Transitions {
+    /** A job begins anew when a term begins or ends, when it is closed, and when another term has written. */
+    static final Set<Class<?>> ROLE = Set.of(Following.class, Reading.class, Retired.class);
+
+    /** A leader without a run does what {@code JobRules} says. */
+    static final Set<Class<?>> STEP =
+            Set.of(Waiting.class, Refreshing.class, Noting.class, Held.class, Beginning.class);
+
+    static final Map<Class<?>, Set<Class<?>>> TABLE = Map.ofEntries(
+            from(Unready.class, Delayed.class),
+            from(Delayed.class, Following.class, Reading.class),
+            // A follower watches.
+            from(Following.class, Looking.class),
+            from(Looking.class, Following.class, Registering.class, FindingLeader.class),
+            from(Registering.class, Following.class, FindingLeader.class),
+            from(FindingLeader.class, Following.class, FindingHolder.class),
+            from(FindingHolder.class, Following.class),
+            // A leader takes the job, and waits for a slot.
+            from(Reading.class, Taking.class, CheckingHolder.class),
+            from(CheckingHolder.class, Taking.class, Yielding.class),
+            from(Yielding.class, Reading.class),
+            from(Taking.class, JobStep.class),
+            from(Waiting.class, JobStep.class),
+            from(Refreshing.class, JobStep.class),
+            from(Noting.class, JobStep.class),
+            from(Held.class, Reading.class),
+            // It runs the slot.
+            from(Beginning.class, Claiming.class, Running.class, JobStep.class),
+            from(Claiming.class, Running.class, Held.class),
+            from(Running.class, RecordingEnd.class, RecordingCutOff.class, Late.class),
+            from(RecordingEnd.class, RecordingSlot.class, JobStep.class),
+            from(RecordingSlot.class, JobStep.class),
+            from(RecordingCutOff.class, JobStep.class),
+            from(Late.class, Following.class, Reading.class),
+            from(Retired.class, Following.class));
+
+    private Transitions() {}
+
+    /** {@code JobStep} stands for each state of {@link #STEP}. */
+    private static Map.Entry<Class<?>, Set<Class<?>>> from(Class<?> state, Class<?>... next) {
+        return Map.entry(state, Set.of(next));
+    }
+
+    static void require(JobState from, JobState to) {
+        Set<Class<?>> listed = TABLE.getOrDefault(from.getClass(), Set.of());
+        Class<?> next = to.getClass();
+        boolean isStep = STEP.contains(next) && listed.contains(JobStep.class);
+        if (next != from.getClass() && !ROLE.contains(next) && !listed.contains(next) && !isStep) {
+            throw new AssertionError("a job cannot go from " + from + " to " + to);
+        }
+    }
+}
