@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -217,6 +218,7 @@ final class Shop implements AutoCloseable {
     }
 
     /** Runs the body once without a fault. Returns what the run has thrown, or null. */
+    @Nullable
     Throwable run(String job, Consumer<Pieces> body) {
         RuntimeException enough = new IllegalStateException();
         Throwable cause = catchThrowable(() -> verify(job, body, () -> {

@@ -300,7 +300,7 @@ final class JobsDriver {
         public void startWork(JobsEffect.StartWork effect) {
             ScheduledRun run = new ScheduledRun(schedule(effect.job()), term(), effect.run(), election, driver::on);
             lastRuns.put(effect.job(), run);
-            run.start();
+            run.start(effect.overrunAfter());
         }
 
         @Override
@@ -370,7 +370,10 @@ final class JobsDriver {
 
         @Override
         public void rethrow(JobsEffect.Rethrow effect) {
-            throw effect.defect();
+            if (effect.defect() instanceof Error error) {
+                throw error;
+            }
+            throw (RuntimeException) effect.defect();
         }
 
         @Override

@@ -4,7 +4,6 @@ import io.mandate.election.RunWork;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.jobmachine.JobHealth;
-import io.mandate.election.internal.schedule.JobRules;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,7 +12,6 @@ import java.util.function.Consumer;
 public final class OpenSchedule {
     final ScheduleSettings settings;
     final RunWork work;
-    final JobRules rules;
 
     /** Confined to the loop, but for its last failures. */
     final JobReports reports;
@@ -39,7 +37,6 @@ public final class OpenSchedule {
         this.work = work;
         this.close = close;
         this.stopped = stopped;
-        this.rules = new JobRules(settings.policy());
         this.reports = new JobReports(settings.keys(), election.monitors()::report);
         this.shown = JobHealth.beforeTerm(settings.spec(), election.options().name(), settings.isReadyAtOnce());
         this.closed = election.candidate().threads().afterWork();

@@ -8,6 +8,7 @@ import io.mandate.election.internal.jobmachine.JobsEvent;
 import io.mandate.election.internal.schedule.JobRules;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.InterruptibleRun;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,7 @@ final class ScheduledRun {
         }
     }
 
-    void start() {
+    void start(Optional<Duration> overrunAfter) {
         job.reports.began(run);
         job.settings
                 .timeLimit()
@@ -82,10 +83,8 @@ final class ScheduledRun {
                     job.reports.timedOut(run, limit);
                     interrupt("its time limit has passed");
                 }));
-        job.rules
-                .overrunAfter(run)
-                .ifPresent(wait -> after(
-                        wait.toNanos(), () -> job.reports.stuck(run, "its next slot is overdue", thread.where())));
+        overrunAfter.ifPresent(wait ->
+                after(wait.toNanos(), () -> job.reports.stuck(run, "its next slot is overdue", thread.where())));
         workers.execute(thread);
     }
 

@@ -38,6 +38,8 @@ final class Job {
     private @Nullable Leader leader;
 
     private boolean closing;
+    private Activity activity = Activity.IDLE;
+    private @Nullable Moment wakeAt;
 
     /** When the run of a closing job is interrupted. */
     private @Nullable Moment drainAt;
@@ -114,7 +116,7 @@ final class Job {
     /** Returns when the state's timer or the next try of a request is due. */
     @Nullable
     Moment wakeAt() {
-        return state instanceof Timed timed ? timed.wakeAt() : records.retryAt();
+        return wakeAt;
     }
 
     void woke(@Nullable JobTerm term) {
@@ -214,8 +216,18 @@ final class Job {
         return state instanceof Beginning || state instanceof Claiming;
     }
 
-    /** A hand-over waits for no read and no claim that has failed. */
+    /** Derives from the state what each tick asks of all jobs. Called after every change. */
+    void summarize() {
+        activity = activityOfState();
+        wakeAt = state instanceof Timed timed ? timed.wakeAt() : records.retryAt();
+    }
+
     Activity activity() {
+        return activity;
+    }
+
+    /** A hand-over waits for no read and no claim that has failed. */
+    private Activity activityOfState() {
         boolean hasFailed = records.retryAt() != null;
         if (state instanceof Follows follows && follows.overdue().asksForTurn()) {
             return Activity.ASKING_FOR_TURN;

@@ -4,6 +4,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.internal.time.Moment;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -89,8 +90,8 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** Run the job's work in the present term. */
-    record StartWork(String job, JobRun run) implements JobsEffect {
+    /** Run the job's work in the present term, and report it if it keeps the next slot from running. */
+    record StartWork(String job, JobRun run, Optional<Duration> overrunAfter) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
             handler.startWork(this);
@@ -170,7 +171,7 @@ public sealed interface JobsEffect {
     }
 
     /** A job has failed by a defect, and rests until the term changes. Throw that to the loop's supervisor. */
-    record Rethrow(RuntimeException defect) implements JobsEffect {
+    record Rethrow(Throwable defect) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
             handler.rethrow(this);

@@ -87,7 +87,7 @@ public final class JobsMachine {
         }
     }
 
-    /** A job that takes up work ends no wait, and may finish storing which slots it has skipped. */
+    /** A job that begins to read ends no wait, and may finish storing which slots it has skipped. */
     private void change(@Nullable Job job, Consumer<Job> transition) {
         if (job == null) {
             return;
@@ -95,11 +95,12 @@ public final class JobsMachine {
         Activity before = job.activity();
         try {
             transition.accept(job);
-        } catch (RuntimeException defect) {
+        } catch (RuntimeException | Error defect) {
             // The other jobs of this event count on their effects.
             job.retire();
             step.add(new JobsEffect.Rethrow(defect));
         }
+        job.summarize();
         unsettled |= job.activity() != before && job.activity() != Activity.READING;
         step.add(new JobsEffect.Show(job.spec.name(), job.health()));
         wakeBy(job.wakeAt());

@@ -251,7 +251,8 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     /** The time that the claim has taken is no part of the run. */
     private JobState run(Instant due, JobRun claimed) {
         JobStep.Begin begin = new JobStep.Begin(claimed.slot(), claimed.attempt(), claimed.requested());
-        step.add(new JobsEffect.StartWork(spec.name(), JobRules.running(begin, term.candidate(), now())));
+        JobRun run = JobRules.running(begin, term.candidate(), now());
+        step.add(new JobsEffect.StartWork(spec.name(), run, rules.overrunAfter(run)));
         return new Running(due, claimed, false);
     }
 

@@ -7,10 +7,12 @@ import io.mandate.election.JobRun;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.schedule.JobStep;
+import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.StoreException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -334,5 +336,28 @@ class JobTransitionsTest {
 
         assertThat(script.effects()).isEqualTo("Rethrow StartWork");
         assertThat(script.states()).isEqualTo("Waiting Retired");
+    }
+
+    @Test
+    void aScheduleThatThrowsAroundARunLeavesNoWorkToWaitFor() {
+        for (boolean atEnd : List.of(false, true)) {
+            AtomicBoolean broken = new AtomicBoolean();
+            Script script = new Script()
+                    .with(Frameworks.schedule(after -> {
+                        if (broken.get()) {
+                            throw new NoClassDefFoundError();
+                        }
+                        return Instant.ofEpochSecond(after.getEpochSecond() / 10 * 10 + 10);
+                    }))
+                    .leading("a")
+                    .second(10)
+                    .answer("a");
+            broken.set(!atEnd);
+            script.answer("a");
+            broken.set(true);
+
+            assertThat((atEnd ? script.finish("a") : script).endTerm().effects())
+                    .endsWith("Rethrow Release");
+        }
     }
 }

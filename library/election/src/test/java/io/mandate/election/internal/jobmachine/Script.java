@@ -47,6 +47,7 @@ final class Script {
     private final List<String> effects = new ArrayList<>();
     private Moment now = at(0);
     private @Nullable Moment wakeAt;
+    private Schedule schedule = Schedule.fixedRate(Duration.ofSeconds(10));
     private long revision;
     private long leader = 3;
     private boolean termIsOver = true;
@@ -55,16 +56,15 @@ final class Script {
         return new Moment(0, 0).plusNanos(second * 1_000_000_000L);
     }
 
+    Script with(Schedule other) {
+        schedule = other;
+        return this;
+    }
+
     Script open(String job, boolean isReady) {
         Duration tolerance = Duration.ofSeconds(5);
-        JobPolicy policy = new JobPolicy(
-                Schedule.fixedRate(Duration.ofSeconds(10)),
-                MissedRuns.LATEST,
-                FailedRuns.NEXT_SLOT,
-                tolerance,
-                tolerance,
-                3,
-                false);
+        JobPolicy policy =
+                new JobPolicy(schedule, MissedRuns.LATEST, FailedRuns.NEXT_SLOT, tolerance, tolerance, 3, false);
         return on(new JobsEvent.Opened(
                 new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false), isReady));
     }
