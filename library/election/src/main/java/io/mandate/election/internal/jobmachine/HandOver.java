@@ -93,6 +93,11 @@ final class HandOver {
         return state instanceof State.Leading || state instanceof State.Outranked || state instanceof State.Finishing;
     }
 
+    /** Returns whether the candidate leads, and no hand-over has been asked for. */
+    boolean isAtRest() {
+        return state instanceof State.Leading;
+    }
+
     void termBegan() {
         transition(new State.Leading(step.now()));
     }

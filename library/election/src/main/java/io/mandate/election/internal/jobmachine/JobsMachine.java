@@ -87,7 +87,10 @@ public final class JobsMachine {
         }
     }
 
-    /** A job that begins to read ends no wait, and may finish storing which slots it has skipped. */
+    /**
+     * Nothing waits for the slots of an undisturbed term. A job that begins to read ends no wait, and may finish
+     * storing which slots it has skipped.
+     */
     private void change(@Nullable Job job, Consumer<Job> transition) {
         if (job == null) {
             return;
@@ -101,7 +104,8 @@ public final class JobsMachine {
             step.add(new JobsEffect.Rethrow(defect));
         }
         job.summarize();
-        unsettled |= job.activity() != before && job.activity() != Activity.READING;
+        boolean isAwaited = !handOver.isAtRest() || job.isClosing() || asksForTurn;
+        unsettled |= isAwaited && job.activity() != before && job.activity() != Activity.READING;
         step.add(new JobsEffect.Show(job.spec.name(), job.health()));
         wakeBy(job.wakeAt());
     }
@@ -246,8 +250,14 @@ public final class JobsMachine {
 
         @Override
         public void tick(JobsEvent.Tick event) {
-            jobsThat(job -> step.isDue(job.wakeAt())).forEach(due -> change(due, job -> job.woke(term)));
-            jobsThat(job -> step.isDue(job.drainAt())).forEach(due -> change(due, JobsMachine.this::drain));
+            for (Job job : jobs.values()) {
+                if (step.isDue(job.wakeAt())) {
+                    change(job, due -> due.woke(term));
+                }
+                if (step.isDue(job.drainAt())) {
+                    change(job, JobsMachine.this::drain);
+                }
+            }
             if (unsettled || step.isDue(handOver.wakeAt())) {
                 settle();
             }
