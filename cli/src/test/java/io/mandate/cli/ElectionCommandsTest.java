@@ -269,6 +269,11 @@ class ElectionCommandsTest {
                             .get(0))
                     .contains("\"paused\":false");
         }
+        assertThat(mandate("jobs", "shop", "--history", "bill").out().get(1))
+                .matches("1 +\\S+Z +requested +ada +[0-9.]+s +succeeded +-");
+        assertThat(mandate("jobs", "shop", "--history", "bill", "--json").out().get(0))
+                .contains("\"run\":1,", "\"result\":\"succeeded\"");
+        assertThat(mandate("jobs", "shop", "--history", "bil").exitCode()).isEqualTo(ExitCode.NO);
         Outcome unknown = mandate("jobs", "shop", "--run", "bil");
         assertThat(unknown.exitCode()).isEqualTo(ExitCode.NO);
         assertThat(unknown.err()).contains("'bil'", "[bill]");

@@ -9,6 +9,7 @@ import io.mandate.cli.output.Table;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
+import io.mandate.election.NumberedRun;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.server.console.RunState;
@@ -62,6 +63,9 @@ public final class JobsCommand implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The election's name.")
     private String name;
 
+    @Option(names = "--history", paramLabel = "JOB", description = "Print the last runs and failures of the job.")
+    private @Nullable String history;
+
     @Option(names = "--run", paramLabel = "JOB", description = "Have the leader run the job once, now.")
     private @Nullable String run;
 
@@ -76,8 +80,11 @@ public final class JobsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (Stream.of(run, pause, resume, forget).filter(Objects::nonNull).count() > 1) {
-            throw new SettingException("--run, --pause, --resume and --forget exclude each other: give one");
+        if (Stream.of(history, run, pause, resume, forget)
+                        .filter(Objects::nonNull)
+                        .count()
+                > 1) {
+            throw new SettingException("--history, --run, --pause, --resume and --forget exclude each other: give one");
         }
         try (OpenStore open = store.open(name)) {
             return show(open);
@@ -86,6 +93,12 @@ public final class JobsCommand implements Callable<Integer> {
 
     private int show(OpenStore open) throws ExecutionException, InterruptedException {
         try {
+            if (history != null) {
+                List<NumberedRun> runs =
+                        Jobs.of(open.store(), name).history(history).get();
+                output.print(runs.stream().map(RunRows::fields).toList(), () -> RunRows.lines(runs));
+                return ExitCode.OK;
+            }
             List<JobStatus> jobs = ask(Jobs.of(open.store(), name)).get();
             if (jobs.isEmpty()) {
                 return forget == null ? no(open, "election " + name + " has no job in this store") : ExitCode.OK;
@@ -95,6 +108,8 @@ public final class JobsCommand implements Callable<Integer> {
                     .toList();
             output.print(shown.stream().map(JobsCommand::fields).toList(), () -> lines(shown));
             return ExitCode.OK;
+        } catch (IllegalArgumentException refused) {
+            throw new SettingException(String.valueOf(refused.getMessage()));
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof NoSuchElementException unknown) {
                 return no(open, String.valueOf(unknown.getMessage()));
@@ -109,18 +124,14 @@ public final class JobsCommand implements Callable<Integer> {
     }
 
     private CompletableFuture<List<JobStatus>> ask(Jobs jobs) {
-        try {
-            if (run != null) {
-                return jobs.runNow(run).thenApply(List::of);
-            } else if (pause != null) {
-                return jobs.pause(pause).thenApply(List::of);
-            } else if (resume != null) {
-                return jobs.resume(resume).thenApply(List::of);
-            }
-            return forget == null ? jobs.list() : jobs.forget(forget).thenApply(gone -> List.of());
-        } catch (IllegalArgumentException refused) {
-            throw new SettingException(String.valueOf(refused.getMessage()));
+        if (run != null) {
+            return jobs.runNow(run).thenApply(List::of);
+        } else if (pause != null) {
+            return jobs.pause(pause).thenApply(List::of);
+        } else if (resume != null) {
+            return jobs.resume(resume).thenApply(List::of);
         }
+        return forget == null ? jobs.list() : jobs.forget(forget).thenApply(gone -> List.of());
     }
 
     private String state(LeaseStore opened, JobStatus job) {
@@ -156,20 +167,14 @@ public final class JobsCommand implements Callable<Integer> {
                 shown.state,
                 time(job.nextSlot().filter(slot -> !job.paused())),
                 time(last.map(JobRun::began)),
-                last.map(JobsCommand::result).orElse(NONE),
-                last.flatMap(JobRun::duration)
-                        .map(took -> took.toMillis() / 1000.0 + "s")
-                        .orElse(NONE),
+                last.map(RunRows::result).orElse(NONE),
+                last.map(RunRows::took).orElse(NONE),
                 time(job.lastSuccess()),
                 Long.toString(job.skips()));
     }
 
     private static String time(Optional<Instant> time) {
         return time.map(at -> at.truncatedTo(ChronoUnit.SECONDS).toString()).orElse(NONE);
-    }
-
-    private static String result(JobRun run) {
-        return run.result().name().toLowerCase(Locale.ROOT);
     }
 
     private static Fields fields(Shown shown) {
@@ -192,7 +197,7 @@ public final class JobsCommand implements Callable<Integer> {
                 .with(
                         "lastMillis",
                         last.flatMap(JobRun::duration).map(Duration::toMillis).orElse(null))
-                .with("lastResult", last.map(JobsCommand::result).orElse(null))
+                .with("lastResult", last.map(RunRows::result).orElse(null))
                 .with("lastCandidate", last.map(JobRun::candidate).orElse(null))
                 .with(
                         "lastFailure",

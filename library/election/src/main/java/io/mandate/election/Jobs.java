@@ -52,6 +52,21 @@ public final class Jobs {
     }
 
     /**
+     * Reads the history of one job, the latest run first. It has the last 30 runs, the last 10 that did not succeed,
+     * and the last of those on each of the last 7 days (in UTC) that had one.
+     *
+     * <p>The runs before the latest one take at most 8 KiB in the store, and have their lateness and duration in whole
+     * milliseconds. If long failures exceed that size, the oldest runs are left out, and the failures of the days last.
+     * An instance of 0.0.4 or earlier keeps only the latest run when it writes the job.
+     *
+     * @throws IllegalArgumentException if no schedule can have this name
+     * @since 0.1
+     */
+    public CompletableFuture<List<NumberedRun>> history(String job) {
+        return admin.history(job);
+    }
+
+    /**
      * Asks the leader to run the job once, in addition to its slots and even if the job is paused.
      *
      * <p>The run begins within some seconds, or within a minute if the leader does not have the job. It waits for a run
@@ -78,8 +93,8 @@ public final class Jobs {
     }
 
     /**
-     * Deletes the status of a job that no candidate has any more, including its pause. If a candidate still has the
-     * job, that candidate writes a new status.
+     * Deletes the status of a job that no candidate has any more, including its pause and its history. If a candidate
+     * still has the job, that candidate writes a new status.
      */
     public CompletableFuture<Void> forget(String job) {
         return admin.forget(job);

@@ -1,6 +1,7 @@
 package io.mandate.election.spi;
 
 import io.mandate.election.JobStatus;
+import io.mandate.election.NumberedRun;
 import io.mandate.election.internal.history.TermHistory;
 import io.mandate.election.internal.job.JobAdmin;
 import io.mandate.election.internal.job.JobKeys;
@@ -68,6 +69,16 @@ public final class KeyLayout {
          */
         public JobStatus status(String record) {
             return JobAdmin.statusOf(name, record);
+        }
+
+        /**
+         * Returns the {@linkplain io.mandate.election.Jobs#history history} that the job's record contains.
+         *
+         * @param record the value that is stored under this job's {@link #key}
+         * @throws IllegalArgumentException if the value is not a job record that this version can read
+         */
+        public List<NumberedRun> history(String record) {
+            return JobAdmin.historyOf(record);
         }
 
         /** Returns the key of the job's record. */

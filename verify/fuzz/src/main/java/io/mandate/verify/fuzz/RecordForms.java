@@ -37,6 +37,7 @@ final class RecordForms {
             progress\t2026-01-01T00:00:00Z\t2026-01-01T00:00:01.5Z\t-
             repeat\t2026-01-01T00:00:00Z\t2\t2026-01-01T00:00:02Z\t-
             last\t2026-01-01T00:00:00Z\tscheduled\t1\thost-1\t2026-01-01T00:00:00Z\t-\tCUT_OFF\tno route
+            history-1\t-7 PT-490896H 3 12 S 1 1 2,2 PT2S 0 - c 2 1 3\thost-1\t\tno route
             totals\t-\t1\t1\t0""";
 
     private RecordForms() {}

@@ -3,8 +3,11 @@ package io.mandate.verify.upgrade;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.election.Jobs;
+import io.mandate.election.NumberedRun;
 import io.mandate.election.guard.jdbc.Enforcement;
 import io.mandate.postgres.Postgres;
+import io.mandate.store.etcd.EtcdStore;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ReleasedBuild;
 import io.mandate.verify.process.TestedServer;
@@ -122,6 +125,13 @@ class SharedElectionTest {
             old.ask("start the job");
             handOver(present, old);
             handOver(old, present);
+            try (EtcdStore reader = EtcdStore.connect(cluster.endpoints().get(0))) {
+                Jobs jobs = Jobs.of(reader, "jobs");
+                assertThat(jobs.history(jobs.list().get().get(0).name()).get())
+                        .as("the history, which the release drops when it leads")
+                        .extracting(NumberedRun::number)
+                        .contains(1L);
+            }
 
             List<Long> slots = Stream.concat(old.slots().stream(), present.slots().stream())
                     .sorted()

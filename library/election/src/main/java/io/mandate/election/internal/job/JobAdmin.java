@@ -1,6 +1,7 @@
 package io.mandate.election.internal.job;
 
 import io.mandate.election.JobStatus;
+import io.mandate.election.NumberedRun;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.internal.schedule.Control;
 import io.mandate.election.internal.schedule.JobRecord;
@@ -101,6 +102,11 @@ public final class JobAdmin {
         return JobRecordText.read(record).status(job);
     }
 
+    /** Returns the runs that a record has; throws as {@link #statusOf}. */
+    public static List<NumberedRun> historyOf(String record) {
+        return JobRecordText.read(record).totals().history();
+    }
+
     /**
      * Hands the election and the token of the term that has taken a job to a function, and returns its result.
      *
@@ -113,6 +119,10 @@ public final class JobAdmin {
 
     public CompletableFuture<JobStatus> status(String job) {
         return existing(keys(job)).thenApply(entry -> parse(entry).status(job));
+    }
+
+    public CompletableFuture<List<NumberedRun>> history(String job) {
+        return existing(keys(job)).thenApply(entry -> parse(entry).totals().history());
     }
 
     private CompletableFuture<Entry> existing(JobKeys keys) {

@@ -102,8 +102,13 @@ final class Records {
         this.name = spec.name();
         this.rules = rules;
         this.step = step;
-        this.job = new Stored<>(spec.recordKey(), JobRecordText::read);
+        this.job = new Stored<>(spec.recordKey(), this::parseJob);
         this.slot = new Stored<>(spec.slotKey(), SlotRecord::parse);
+    }
+
+    private JobRecord parseJob(String text) {
+        JobRecord found = JobRecordText.read(text);
+        return job().map(found::withHistoryOf).orElse(found);
     }
 
     /** From now on slots are due, unless the store knows of earlier ones. */

@@ -2,9 +2,11 @@ package io.mandate.election.internal.schedule;
 
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
+import io.mandate.election.NumberedRun;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A job as the store keeps it, beside its {@link SlotRecord}.
@@ -87,14 +89,40 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         }
     }
 
-    /** What has become of the runs: see {@link JobStatus}. */
-    public record Totals(Optional<JobRun> last, Optional<Instant> lastSuccess, long runs, long failures, long skips) {
-        static final Totals NONE = new Totals(Optional.empty(), Optional.empty(), 0, 0, 0);
+    /**
+     * What has become of the runs: see {@link JobStatus}.
+     *
+     * @param earlier the runs before the last one that {@link RunHistory} has kept, the latest first
+     */
+    public record Totals(
+            Optional<JobRun> last,
+            List<NumberedRun> earlier,
+            Optional<Instant> lastSuccess,
+            long runs,
+            long failures,
+            long skips) {
+        static final Totals NONE = new Totals(Optional.empty(), List.of(), Optional.empty(), 0, 0, 0);
+
+        public Totals {
+            earlier = List.copyOf(earlier);
+        }
+
+        /** Returns the last run, and then the earlier ones. */
+        public List<NumberedRun> history() {
+            return Stream.concat(last.map(run -> new NumberedRun(runs, run)).stream(), earlier.stream())
+                    .toList();
+        }
+
+        private List<NumberedRun> beforeNextRun() {
+            return last.map(run -> RunHistory.plus(earlier, new NumberedRun(runs, run)))
+                    .orElse(earlier);
+        }
 
         Totals plus(JobRun ended) {
             boolean succeeded = ended.result() == JobRun.Result.SUCCEEDED;
             return new Totals(
                     Optional.of(ended),
+                    beforeNextRun(),
                     succeeded ? ended.ended() : lastSuccess,
                     runs + 1,
                     succeeded ? failures : failures + 1,
@@ -102,7 +130,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         }
 
         Totals plusSkips(long count) {
-            return new Totals(last, lastSuccess, runs, failures, skips + count);
+            return new Totals(last, earlier, lastSuccess, runs, failures, skips + count);
         }
     }
 
@@ -113,6 +141,15 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
     public JobRecord arrived() {
         Optional<Repeat> due = progress.repeat.map(it -> new Repeat(it.slot, it.attempt, it.slot, it.until));
         return heldBy(holder.election, 0).with(progress.withRepeat(due));
+    }
+
+    /** Returns the job with the runs of an older copy, if 0.0.3 or 0.0.4 has written it without them since. */
+    public JobRecord withHistoryOf(JobRecord seen) {
+        if (!totals.earlier.isEmpty() || totals.runs < seen.totals.runs) {
+            return this;
+        }
+        List<NumberedRun> earlier = totals.runs == seen.totals.runs ? seen.totals.earlier : seen.totals.beforeNextRun();
+        return with(new Totals(totals.last, earlier, totals.lastSuccess, totals.runs, totals.failures, totals.skips));
     }
 
     /** The job in the hands of another term. */

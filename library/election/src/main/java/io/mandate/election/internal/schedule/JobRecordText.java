@@ -25,6 +25,10 @@ import java.util.stream.Stream;
  */
 public final class JobRecordText {
     private static final String FORMAT = "mandate-job-1";
+
+    /** This line has a version of its own, because 0.0.3 and 0.0.4 stop at a record of another format. */
+    private static final String HISTORY = "history-1";
+
     private static final String ABSENT = "-";
     private static final int SHOWN_CHARS_MAX = 60;
 
@@ -69,6 +73,9 @@ public final class JobRecordText {
         progress.running().ifPresent(run -> line(text, "running", run));
         progress.repeat().ifPresent(it -> line(text, "repeat", it.slot(), it.attempt(), it.at(), it.until()));
         totals.last().ifPresent(run -> line(text, "last", run));
+        if (!totals.earlier().isEmpty()) {
+            line(text, HISTORY, RunHistoryText.write(totals.earlier()));
+        }
         line(text, "totals", totals.lastSuccess(), totals.runs(), totals.failures(), totals.skips());
         return text.toString();
     }
@@ -157,6 +164,9 @@ public final class JobRecordText {
                                 .orElse(List.of())),
                 new Totals(
                         line.apply("last").map(Fields::run),
+                        line.apply(HISTORY)
+                                .map(all -> RunHistoryText.read(all.list(Fields::text)))
+                                .orElse(List.of()),
                         totals.optionalTime(),
                         totals.number(),
                         totals.number(),
@@ -165,9 +175,6 @@ public final class JobRecordText {
 
     /** The fields of a line that have not been read yet. */
     private record Fields(Iterator<String> rest) {
-        /** Clocks count nanoseconds in a long, so none shows a time near these, and arithmetic cannot overflow. */
-        private static final long SECONDS_MAX = 100_000_000_000L;
-
         String text() {
             return rest.next();
         }
@@ -189,12 +196,10 @@ public final class JobRecordText {
         }
 
         Optional<Instant> optionalTime() {
-            Optional<Instant> time =
-                    Optional.of(text()).filter(field -> !field.equals(ABSENT)).map(Instant::parse);
-            if (time.isPresent() && Math.abs(time.get().getEpochSecond()) > SECONDS_MAX) {
-                throw new IllegalArgumentException("no clock shows " + time.get());
-            }
-            return time;
+            return Optional.of(text())
+                    .filter(field -> !field.equals(ABSENT))
+                    .map(Instant::parse)
+                    .map(Times::possible);
         }
 
         JobRun run() {

@@ -238,6 +238,11 @@ class JobsTest {
         assertThatThrownBy(() -> endpoint.steer("run", "shop", "slo"))
                 .isInstanceOf(InvalidEndpointRequestException.class)
                 .hasMessageContaining("[slow]");
+        eventually(
+                "the history has both runs",
+                () -> endpoint.history("history", "shop", "slow").toString(),
+                text -> text.matches(".*number=2, requested=true.*number=1, requested=false.*"));
+        assertThatThrownBy(() -> endpoint.history("history", "shop", "slo")).hasMessageContaining("[slow]");
         assertThatThrownBy(() -> endpoint.steer("stop", "shop", "slow")).hasMessageContaining("run, pause and resume");
     }
 

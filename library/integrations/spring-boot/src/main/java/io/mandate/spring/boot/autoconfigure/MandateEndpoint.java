@@ -5,6 +5,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.LeaderSchedule;
+import io.mandate.election.NumberedRun;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidate;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
@@ -106,6 +108,13 @@ public final class MandateEndpoint {
         return report;
     }
 
+    private static Map<String, Object> describe(NumberedRun numbered) {
+        Map<String, Object> report = describe(numbered.run());
+        report.put("number", numbered.number());
+        report.put("requested", numbered.run().requested());
+        return report;
+    }
+
     private static Map<String, Object> describe(JobRun run) {
         Map<String, Object> report = new TreeMap<>(Map.of(
                 "slot", run.slot().toString(),
@@ -119,12 +128,27 @@ public final class MandateEndpoint {
     }
 
     /**
+     * Returns the {@linkplain Jobs#history history} of a job under the key {@code runs}, the latest run first.
+     *
+     * @param action {@code history}
+     * @since 0.1
+     */
+    @ReadOperation
+    public Map<String, Object> history(@Selector String action, String election, String job) {
+        if (!action.equals("history")) {
+            throw invalid("'" + action + "' cannot be read: ask for history, or post an action");
+        }
+        List<NumberedRun> runs = await(() -> candidate(election).jobs().history(job));
+        return Map.of("runs", runs.stream().map(MandateEndpoint::describe).toList());
+    }
+
+    /**
      * Makes this instance hand the election over, and campaign again behind the other candidates. Requires
      * {@code management.endpoint.mandate.access=unrestricted}.
      */
     @WriteOperation
     public void resign(String election) {
-        candidate(election).resign();
+        steered(election).resign();
     }
 
     /**
@@ -135,15 +159,18 @@ public final class MandateEndpoint {
      */
     @WriteOperation
     public Map<String, Object> steer(@Selector String action, String election, String job) {
-        Jobs jobs = candidate(election).jobs();
+        Jobs jobs = steered(election).jobs();
+        return describe(await(() -> switch (action) {
+            case "run" -> jobs.runNow(job);
+            case "pause" -> jobs.pause(job);
+            case "resume" -> jobs.resume(job);
+            default -> throw invalid("'" + action + "' is none of the actions run, pause and resume");
+        }));
+    }
+
+    private static <T> T await(Supplier<CompletableFuture<T>> request) {
         try {
-            CompletableFuture<JobStatus> changed = switch (action) {
-                case "run" -> jobs.runNow(job);
-                case "pause" -> jobs.pause(job);
-                case "resume" -> jobs.resume(job);
-                default -> throw invalid("'" + action + "' is none of the actions run, pause and resume");
-            };
-            return describe(changed.join());
+            return request.get().join();
         } catch (IllegalArgumentException refused) {
             throw invalid(String.valueOf(refused.getMessage()));
         } catch (CompletionException failed) {
@@ -153,11 +180,15 @@ public final class MandateEndpoint {
         }
     }
 
-    private Election candidate(String election) {
+    private Election steered(String election) {
         if (refusesActions) {
             throw invalid(
                     "the endpoint only reads: set management.endpoint.mandate.access=unrestricted to allow actions");
         }
+        return candidate(election);
+    }
+
+    private Election candidate(String election) {
         List<String> known =
                 candidates.all().stream().map(ApplicationCandidate::name).toList();
         if (!known.contains(election)) {
