@@ -181,4 +181,22 @@ class RefusedLeaderTest {
 
         assertThat(ledger.slots()).startsWith(seconds(1, 119).toArray(Long[]::new));
     }
+
+    @Test
+    void onlyTheSecondRefusedTermIsAdvisedToMove() {
+        List<String> messages = new ArrayList<>();
+        Election election = fleet.join("a");
+        election.schedule(SECONDLY).name("bill").start((term, slot) -> {
+            StaleTokenException refused = StaleTokenException.of("invoices", term, FAR);
+            messages.add(refused.getMessage());
+            throw refused;
+        });
+        fleet.runUntil(5);
+        List<NumberedRun> runs = fleet.soon(election.jobs().history("bill"));
+
+        assertThat(messages.get(0)).endsWith("stop this work");
+        assertThat(messages.get(1)).contains("mandate move");
+        assertThat(runs.get(runs.size() - 1).run().failure()).endsWith("another leader has begun");
+        assertThat(runs.get(runs.size() - 2).run().failure()).contains("mandate move");
+    }
 }

@@ -28,27 +28,29 @@ public final class StaleTokenException extends GuardException {
      * throw.
      */
     public static StaleTokenException of(String resource, Term term, long largestToken) {
+        boolean suspect = TermAccess.stateOf(term).isRefusalSuspect();
         String why = "is smaller than " + largestToken
-                + ", which the resource has seen; another leader has begun: stop this work. If later terms are"
-                + " refused too, the election has changed its store or lost its data: "
+                + ", which the resource has seen; another leader has begun: stop this work";
+        String advice = ". If later terms are refused too, the election has changed its store or lost its data: "
                 + Refusal.REMEDY;
-        return refuse(resource, term, largestToken, "", why);
+        return refuse(resource, term, largestToken, "", suspect, suspect ? why + advice : why);
     }
 
     static StaleTokenException ofOtherTerm(String resource, Term term) {
         String why = "has been used by another term, which has written to the resource; " + Refusal.REMEDY;
-        return refuse(resource, term, term.token(), "another term", why);
+        return refuse(resource, term, term.token(), "another term", true, why);
     }
 
     static StaleTokenException ofOtherStore(String resource, Term term, long largestToken) {
         String why = "cannot be compared with token " + largestToken
                 + " of the resource, which is from another store or a later move; " + Refusal.REMEDY;
-        return refuse(resource, term, largestToken, "another store", why);
+        return refuse(resource, term, largestToken, "another store", true, why);
     }
 
-    private static StaleTokenException refuse(String resource, Term term, long largest, String writer, String why) {
+    private static StaleTokenException refuse(
+            String resource, Term term, long largest, String writer, boolean suspect, String why) {
         TermAccess.stateOf(term)
-                .refused(new Refusal(resource, term.token(), largest, writer, StaleTokenException.class));
+                .refused(new Refusal(resource, term.token(), largest, writer, suspect, StaleTokenException.class));
         TermAccess.superseded(term);
         return new StaleTokenException(resource, term, largest, why);
     }

@@ -25,6 +25,6 @@ public final class WrongElectionException extends GuardException {
     WrongElectionException(String resource, String owner, long largestToken, Term term) {
         this(resource, owner, term);
         TermAccess.stateOf(term)
-                .refused(new Refusal(resource, term.token(), largestToken, "election " + owner, getClass()));
+                .refused(new Refusal(resource, term.token(), largestToken, "election " + owner, true, getClass()));
     }
 }

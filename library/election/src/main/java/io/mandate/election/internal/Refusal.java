@@ -6,9 +6,10 @@ package io.mandate.election.internal;
  * @param largestToken the token that the resource has
  * @param writer who has written the resource, if the next term will be refused too; empty if a successor may simply
  *     have written
+ * @param suspect whether the facts point to a changed store, rather than to a leader that was paused
  * @param thrown the class of what the guard throws
  */
-public record Refusal(String resource, long token, long largestToken, String writer, Class<?> thrown) {
+public record Refusal(String resource, long token, long largestToken, String writer, boolean suspect, Class<?> thrown) {
     /** What ends a refusal that lasts. */
     public static final String REMEDY = "move the election to the deployment that is to lead, by 'mandate move ELECTION"
             + " --name ANY --store NEW --from OLD' or mandate.move.*; if that was done, add --above-token";
@@ -21,10 +22,10 @@ public record Refusal(String resource, long token, long largestToken, String wri
         return !writer.isEmpty();
     }
 
-    /** Names the resource, both tokens and the remedy. It is short, because the record of a job keeps it. */
+    /** Names the resource, both tokens and any remedy. It is short, because the record of a job keeps it. */
     public String text() {
         return "resource " + resource + " has token " + largestToken + (lasting() ? " of " + writer : "")
-                + " and refuses token " + token + ": " + REMEDY;
+                + " and refuses token " + token + ": " + (suspect ? REMEDY : "another leader has begun");
     }
 
     /** Whether work has failed by a refusal of this kind. */

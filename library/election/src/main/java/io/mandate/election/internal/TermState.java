@@ -39,6 +39,11 @@ public interface TermState {
     /** The resource that has let this term pass was last written through another store, and no move was made. */
     default void tookFromOtherStore(String resource) {}
 
+    /** Whether a larger token at a resource would point to a changed store, rather than to a successor. */
+    default boolean isRefusalSuspect() {
+        return false;
+    }
+
     /** A guard has refused a write of this term. That does not end the term. */
     default void refused(Refusal refusal) {}
 

@@ -171,6 +171,13 @@ public final class HeldTerm implements TermState {
         refusals.tookFromOtherStore(resource);
     }
 
+    /** A lock has no earlier term to judge by. It should have no successor while it is held. */
+    @Override
+    public boolean isRefusalSuspect() {
+        return refusals.followsRefusedTerm(token())
+                || (isOfLock() && !remaining().isZero());
+    }
+
     @Override
     public void refused(Refusal why) {
         refusal = why;

@@ -66,7 +66,13 @@ final class Refusals {
                 refusal.largestToken(),
                 refusal.lasting() ? LogText.escaped(refusal.writer()) : "a later term",
                 terms,
-                refusal.lasting() || terms > 1 ? Refusal.REMEDY : "none, if a later leader has begun");
+                refusal.suspect() ? Refusal.REMEDY : "none, if a later leader has begun");
+    }
+
+    /** Whether a term before the one with this token was refused, and its resource has accepted none since. */
+    synchronized boolean followsRefusedTerm(long token) {
+        Refusal before = last;
+        return before != null && (before.token() != token || terms > 1);
     }
 
     /** A resource has accepted a term although it was last written through another store, and no move was made. */

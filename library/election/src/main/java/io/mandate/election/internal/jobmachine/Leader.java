@@ -103,7 +103,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         } else if (TermOrigin.counterOf(term.origin().writer()) == 0) {
             // Another term helps only if this one has begun without knowing the store's moves.
             return endTerm(Optional.of(new Refusal(
-                    "job " + spec.name(), term.token(), holder.token(), "a later move", StoreException.class)));
+                    "job " + spec.name(), term.token(), holder.token(), "a later move", true, StoreException.class)));
         }
         records.refuse("a term with the larger token " + holder.token() + " has the job; " + Refusal.REMEDY);
         return new Reading();

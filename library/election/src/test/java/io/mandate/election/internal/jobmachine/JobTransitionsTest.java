@@ -288,7 +288,7 @@ class JobTransitionsTest {
                             .finish(
                                     "a",
                                     JobRun.Result.FAILED,
-                                    Optional.of(new Refusal("file", 5, 9, "", StoreException.class))),
+                                    Optional.of(new Refusal("file", 5, 9, "", false, StoreException.class))),
                     "Running Late Following",
                     "Interrupt returnedUncounted refused Offer Release"));
 
