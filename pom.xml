@@ -27,6 +27,7 @@
     <module>verify/fixtures/http</module>
     <module>verify/fixtures/postgres</module>
     <module>library/election</module>
+    <module>library/console</module>
     <module>library/testkit</module>
     <module>library/election-tests</module>
     <module>verify/fixtures</module>

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
+      <artifactId>mandate-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
       <artifactId>mandate-server</artifactId>
     </dependency>
     <dependency>

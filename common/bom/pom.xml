@@ -177,6 +177,11 @@
       </dependency>
       <dependency>
         <groupId>io.mandate</groupId>
+        <artifactId>mandate-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
         <artifactId>mandate-demo</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -33,6 +33,10 @@
       <groupId>io.mandate</groupId>
       <artifactId>mandate-tls</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-console</artifactId>
+    </dependency>
     <!-- For the console, which asks the library what its keys mean, and for io.mandate.text. -->
     <dependency>
       <groupId>io.mandate</groupId>

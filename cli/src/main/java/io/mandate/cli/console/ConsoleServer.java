@@ -1,17 +1,22 @@
 package io.mandate.cli.console;
 
-import com.google.gson.JsonObject;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.mandate.cli.exit.SettingException;
+import io.mandate.console.page.ConsoleFiles;
+import io.mandate.console.store.Refusal;
+import io.mandate.console.store.StoreConsole;
+import io.mandate.console.view.Fields;
+import io.mandate.console.view.Query;
 import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.records.EmulatedLeases;
 import io.mandate.etcdapi.console.JobRequest;
-import io.mandate.etcdapi.console.View;
 import io.mandate.etcdapi.console.ViewRequest;
-import io.mandate.server.console.ConsoleFiles;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -47,9 +52,9 @@ public final class ConsoleServer implements AutoCloseable {
         }
 
         static Response error(int status, @Nullable String message) {
-            JsonObject error = new JsonObject();
-            error.addProperty("message", message);
-            return json(status, error.toString());
+            return json(
+                    status,
+                    new Fields().with("message", String.valueOf(message)).json());
         }
     }
 
@@ -79,6 +84,20 @@ public final class ConsoleServer implements AutoCloseable {
         server.setExecutor(threads);
         server.createContext("/", this::serve);
         server.start();
+    }
+
+    /**
+     * Returns if a store that does not speak etcd's API can be shown with these names. Sends no request.
+     *
+     * @throws SettingException if it needs names
+     */
+    public static void requireShowable(LeaseStore store, List<String> names) {
+        if (names.isEmpty()
+                && !(store instanceof EmulatedLeases emulated
+                        && emulated.reader().lists())) {
+            throw new SettingException(store.guarantees().store() + " cannot list its elections: name those and the"
+                    + " workloads to show, as in 'mandate console billing'");
+        }
     }
 
     public int port() {
@@ -140,17 +159,18 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     private String view(HttpExchange exchange) throws IOException {
-        View view = console.view(
-                group(exchange), body(exchange, ViewRequest.newBuilder()).build());
-        return "{\"result\":"
-                + JsonFormat.printer()
-                        .preservingProtoFieldNames()
-                        .omittingInsignificantWhitespace()
-                        .print(view) + "}";
+        ViewRequest request = body(exchange, ViewRequest.newBuilder()).build();
+        return console.view(
+                group(exchange), request.getSection().name(), new Query(request.getKey(), request.getName()));
     }
 
     private String steer(HttpExchange exchange) throws IOException {
-        console.steer(group(exchange), body(exchange, JobRequest.newBuilder()).build());
+        JobRequest request = body(exchange, JobRequest.newBuilder()).build();
+        console.steer(
+                group(exchange),
+                request.getElection(),
+                request.getName(),
+                request.getAction().name());
         return "{}";
     }
 

@@ -2,6 +2,7 @@ package io.mandate.cli.console;
 
 import com.sun.net.httpserver.Headers;
 import io.mandate.cli.exit.SettingException;
+import io.mandate.console.store.Refusal;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

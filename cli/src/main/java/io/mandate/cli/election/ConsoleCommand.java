@@ -2,10 +2,10 @@ package io.mandate.cli.election;
 
 import io.mandate.cli.console.ConsoleServer;
 import io.mandate.cli.console.RequestRules;
-import io.mandate.cli.console.StoreConsole;
 import io.mandate.cli.environment.Variables;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.exit.SettingException;
+import io.mandate.console.store.StoreConsole;
 import io.mandate.election.spi.SecretFile;
 import io.mandate.election.store.StoreException;
 import java.io.IOException;
@@ -95,7 +95,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         List<String> allowed = new ArrayList<>(hosts);
         allowed.add(isAny ? "localhost" : host);
         RequestRules rules = new RequestRules(allowed, token(address));
-        StoreConsole console = new StoreConsole(store.shown(names), names, allowsActions);
+        StoreConsole console = new StoreConsole(store.shown(names), () -> names, allowsActions);
         try (ConsoleServer server = new ConsoleServer(address, rules, console)) {
             spec.commandLine()
                     .getOut()

@@ -3,9 +3,9 @@ package io.mandate.cli.election;
 import io.mandate.cli.connect.ClientLoop;
 import io.mandate.cli.connect.EndpointOptions;
 import io.mandate.cli.connect.StoreAddress;
-import io.mandate.cli.console.ShownStore;
-import io.mandate.cli.console.StoreConsole;
+import io.mandate.cli.console.ConsoleServer;
 import io.mandate.cli.exit.SettingException;
+import io.mandate.console.store.ShownStore;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
@@ -55,7 +55,7 @@ final class ElectionStoreOptions {
         }
         ShownStore shown = onlyGroup -> openOther(other.get()).store();
         try (LeaseStore store = shown.open(0)) {
-            StoreConsole.requireShowable(store, names);
+            ConsoleServer.requireShowable(store, names);
         } catch (StoreException away) {
             System.err.println("mandate: " + away.getMessage() + "; the page tries again");
         }

@@ -2,12 +2,13 @@ package io.mandate.cli.election;
 
 import io.mandate.cli.client.StoreClient;
 import io.mandate.cli.connect.ClientLoop;
-import io.mandate.cli.console.ShownStore;
+import io.mandate.cli.console.EtcdSurvey;
+import io.mandate.console.store.ShownStore;
+import io.mandate.console.store.Survey;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
 import java.time.Duration;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,8 @@ record EtcdShownStore(
     }
 
     @Override
-    public Optional<StoreClient> client(int group) {
-        return Optional.of(new StoreClient(of(group), timeout));
+    public Survey survey(LeaseStore opened, int group) {
+        return new EtcdSurvey(opened, new StoreClient(of(group), timeout));
     }
 
     @Override

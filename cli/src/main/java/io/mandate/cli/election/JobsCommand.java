@@ -1,18 +1,18 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.console.Holders;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.cli.output.Fields;
 import io.mandate.cli.output.Output;
 import io.mandate.cli.output.Table;
+import io.mandate.console.store.Holders;
+import io.mandate.console.view.RunState;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.server.console.RunState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

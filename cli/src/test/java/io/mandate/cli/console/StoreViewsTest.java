@@ -4,6 +4,16 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import io.mandate.console.store.Holders;
+import io.mandate.console.store.Refusal;
+import io.mandate.console.store.StoreConsole;
+import io.mandate.console.store.Survey;
+import io.mandate.console.view.Query;
+import io.mandate.console.view.RunState;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.Schedule;
@@ -13,11 +23,9 @@ import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.EmulatedLeases;
-import io.mandate.etcdapi.console.JobRequest;
 import io.mandate.etcdapi.console.JobRow;
 import io.mandate.etcdapi.console.View;
 import io.mandate.etcdapi.console.ViewRequest;
-import io.mandate.server.console.RunState;
 import io.mandate.testkit.InMemoryCasStore;
 import java.time.Duration;
 import java.util.List;
@@ -101,14 +109,31 @@ class StoreViewsTest {
     private StoreConsole console(boolean allowsActions, String... names) {
         return new StoreConsole(
                 group -> new EmulatedLeases(new Counted(names.length == 0)),
-                List.of(names),
+                () -> List.of(names),
                 allowsActions,
                 nowNanos::get);
     }
 
     private View look(StoreConsole console, ViewRequest.Section section) {
         nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-        return console.view(0, ViewRequest.newBuilder().setSection(section).build());
+        return view(console, section, "");
+    }
+
+    /** Also checks that the view is what a node's gateway would make of its message. */
+    private static View view(StoreConsole console, ViewRequest.Section section, String name) {
+        JsonElement sent = JsonParser.parseString(console.view(0, section.name(), new Query("", name)))
+                .getAsJsonObject()
+                .get("result");
+        View.Builder view = View.newBuilder();
+        try {
+            JsonFormat.parser().merge(sent.toString(), view);
+            assertThat(sent)
+                    .isEqualTo(JsonParser.parseString(
+                            JsonFormat.printer().preservingProtoFieldNames().print(view)));
+        } catch (InvalidProtocolBufferException other) {
+            throw new AssertionError(other);
+        }
+        return view.build();
     }
 
     /** A candidate that never renews its lease. */
@@ -209,7 +234,7 @@ class StoreViewsTest {
             int ofOnePoll = requests.get();
 
             for (ViewRequest.Section section : List.of(ViewRequest.Section.JOBS, ViewRequest.Section.ELECTIONS)) {
-                console.view(0, ViewRequest.newBuilder().setSection(section).build());
+                view(console, section, "");
             }
             nowNanos.addAndGet(TTL.toNanos());
             eventually("the console has disconnected", () -> open.get() == 0);
@@ -250,19 +275,14 @@ class StoreViewsTest {
 
     @Test
     void refusesWhatItWasNotStartedFor() {
-        JobRequest pause = JobRequest.newBuilder()
-                .setElection("shop")
-                .setAction(JobRequest.Action.PAUSE)
-                .build();
         try (StoreConsole reading = console(false);
                 StoreConsole other = console(true, "other");
                 LeaseStore unlisted = new EmulatedLeases(new Counted(false))) {
-            assertThatThrownBy(() -> reading.steer(0, pause)).hasMessageContaining("--allow-actions");
-            assertThatThrownBy(() -> other.steer(0, pause)).hasMessageContaining("shows only [other]");
-            assertThatThrownBy(() -> reading.steer(1, pause)).isInstanceOf(Refusal.class);
-            assertThatThrownBy(() -> reading.view(1, ViewRequest.getDefaultInstance()))
-                    .hasMessageContaining("no group 1");
-            assertThatThrownBy(() -> StoreConsole.requireShowable(unlisted, List.of()))
+            assertThatThrownBy(() -> reading.steer(0, "shop", "", "PAUSE")).hasMessageContaining("--allow-actions");
+            assertThatThrownBy(() -> other.steer(0, "shop", "", "PAUSE")).hasMessageContaining("shows only [other]");
+            assertThatThrownBy(() -> reading.steer(1, "shop", "", "PAUSE")).isInstanceOf(Refusal.class);
+            assertThatThrownBy(() -> reading.view(1, "JOBS", new Query("", ""))).hasMessageContaining("no group 1");
+            assertThatThrownBy(() -> ConsoleServer.requireShowable(unlisted, List.of()))
                     .hasMessageContaining("cannot list its elections");
             assertThat(writes).hasValue(0);
         }

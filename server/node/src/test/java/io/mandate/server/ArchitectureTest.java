@@ -24,7 +24,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheConsoleUsesTheElectionLibrary = noClasses()
             .that()
-            .resideOutsideOfPackages("io.mandate.server.etcd.console", "io.mandate.server.console")
+            .resideOutsideOfPackages("io.mandate.server.etcd.console")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.mandate.election..");
@@ -34,10 +34,7 @@ class ArchitectureTest {
             .that()
             // etcd's snapshot stores keys and users as the messages of its API.
             .resideOutsideOfPackages(
-                    "io.mandate.server.etcd..",
-                    "io.mandate.server.http..",
-                    "io.mandate.server.console",
-                    "io.mandate.server.backup.etcd")
+                    "io.mandate.server.etcd..", "io.mandate.server.http..", "io.mandate.server.backup.etcd")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.mandate.etcdapi..", "io.grpc..");
@@ -53,8 +50,6 @@ class ArchitectureTest {
             .definedBy("io.mandate.server.http..")
             .layer("etcd")
             .definedBy("io.mandate.server.etcd..")
-            .layer("console")
-            .definedBy("io.mandate.server.console")
             .layer("watch")
             .definedBy("io.mandate.server.watch")
             .layer("lease")
@@ -83,10 +78,8 @@ class ArchitectureTest {
             .mayOnlyBeAccessedByLayers("node", "metrics")
             .whereLayer("watch")
             .mayOnlyBeAccessedByLayers("node", "metrics", "etcd")
-            .whereLayer("console")
-            .mayOnlyBeAccessedByLayers("http", "etcd")
             .whereLayer("lease")
-            .mayOnlyBeAccessedByLayers("node", "metrics", "etcd", "console")
+            .mayOnlyBeAccessedByLayers("node", "metrics", "etcd")
             .whereLayer("comparison")
             .mayOnlyBeAccessedByLayers("node")
             .whereLayer("raft")

@@ -1,5 +1,6 @@
 package io.mandate.server.etcd.console;
 
+import io.mandate.console.view.Views;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseGrant;
@@ -14,7 +15,6 @@ import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
-import io.mandate.server.console.Views;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.etcd.call.UnaryResponses;

@@ -1,18 +1,22 @@
 package io.mandate.server.etcd.console;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
 import io.grpc.BindableService;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.mandate.console.view.ElectionView;
+import io.mandate.console.view.Fields;
+import io.mandate.console.view.JobView;
+import io.mandate.console.view.PartitionView;
+import io.mandate.console.view.Query;
+import io.mandate.console.view.Views;
 import io.mandate.etcdapi.console.ConsoleGrpc;
 import io.mandate.etcdapi.console.JobRequest;
 import io.mandate.etcdapi.console.JobResponse;
 import io.mandate.etcdapi.console.View;
 import io.mandate.etcdapi.console.ViewRequest;
-import io.mandate.server.console.ElectionView;
-import io.mandate.server.console.JobView;
-import io.mandate.server.console.PartitionView;
-import io.mandate.server.console.Views;
 import io.mandate.server.etcd.call.AccessControl;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.EtcdErrors;
@@ -25,6 +29,7 @@ import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.Replica;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -57,16 +62,18 @@ public final class Consoles implements AutoCloseable {
             @Override
             public void observe(ViewRequest request, StreamObserver<View> views) {
                 Caller caller = access.caller(replica);
+                Query query = new Query(request.getKey(), request.getName());
                 LeaseSection leases = new LeaseSection(replica, keeper);
                 Section section = switch (request.getSection()) {
                     case ELECTIONS, UNRECOGNIZED ->
-                        (asked, user) -> leases.withTimes(ElectionView.of(index.get(), asked, new CallerViewer(user)));
+                        (asked, user) -> leases.withTimes(message(
+                                ElectionView.of(index.get(), query, new CallerViewer(user), id -> Optional.empty())));
                     case PARTITIONS ->
                         (asked, user) -> CompletableFuture.completedFuture(
-                                PartitionView.of(index.get(), asked, new CallerViewer(user)));
+                                message(PartitionView.of(index.get(), query, new CallerViewer(user))));
                     case JOBS ->
                         (asked, user) -> CompletableFuture.completedFuture(
-                                JobView.of(index.get(), asked, new CallerViewer(user)));
+                                message(JobView.of(index.get(), query, new CallerViewer(user))));
                     case LEASES -> leases;
                     case KEYS -> new KeySection(replica);
                     case NODES -> nodes;
@@ -79,7 +86,7 @@ public final class Consoles implements AutoCloseable {
                         (ServerCallStreamObserver<View>) views,
                         thread);
                 caller.authorizeLocally(Requirement.ANY_USER)
-                        .thenRun(() -> admit(request, caller))
+                        .thenRun(() -> admit(query, caller))
                         .thenCompose(admitted -> stream.run().whenComplete((cancelled, failure) -> places.release()))
                         .whenComplete((cancelled, failure) -> {
                             if (failure != null) {
@@ -98,7 +105,17 @@ public final class Consoles implements AutoCloseable {
         };
     }
 
-    private synchronized void admit(ViewRequest request, Caller caller) {
+    private static View.Builder message(Fields view) {
+        View.Builder message = View.newBuilder();
+        try {
+            JsonFormat.parser().merge(view.json(), message);
+            return message;
+        } catch (InvalidProtocolBufferException bug) {
+            throw new IllegalStateException("a view differs from console.proto", bug);
+        }
+    }
+
+    private synchronized void admit(Query request, Caller caller) {
         Views.refusalOf(request).ifPresent(why -> {
             throw Status.INVALID_ARGUMENT.withDescription("mandate: " + why).asRuntimeException();
         });

@@ -2,11 +2,11 @@ package io.mandate.server.etcd.console;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.mandate.console.view.JobView;
 import io.mandate.election.JobStatus;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.console.JobRequest;
-import io.mandate.server.console.JobView;
 import io.mandate.server.etcd.call.Requirement;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,11 @@ final class JobActions {
                                 Status.FAILED_PRECONDITION,
                                 "without users the console changes nothing: enable them, or use 'mandate jobs'");
                     }
-                    return JobView.steer(store, request);
+                    return JobView.steer(
+                            store,
+                            request.getElection(),
+                            request.getName(),
+                            request.getAction().name());
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translated(Causes.unwrap(failure))));
     }

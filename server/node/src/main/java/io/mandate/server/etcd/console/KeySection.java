@@ -1,5 +1,6 @@
 package io.mandate.server.etcd.console;
 
+import io.mandate.console.view.Views;
 import io.mandate.etcdapi.console.KeyRow;
 import io.mandate.etcdapi.console.View;
 import io.mandate.etcdapi.console.ViewRequest;
@@ -12,7 +13,6 @@ import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.TxnOperation;
-import io.mandate.server.console.Views;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.raft.Replica;
@@ -84,8 +84,8 @@ final class KeySection implements Section {
 
     private static KeyRow.Builder row(KeyValue key) {
         return KeyRow.newBuilder()
-                .setKey(Views.shortened(key.key()))
-                .setValue(Views.shortened(key.value()))
+                .setKey(Views.shortened(key.key().sharedArray()))
+                .setValue(Views.shortened(key.value().sharedArray()))
                 .setRevision(key.modRevision())
                 .setLease(key.leaseId());
     }

@@ -1,11 +1,12 @@
 package io.mandate.server.etcd.console;
 
+import io.mandate.console.view.ElectionIndex;
+import io.mandate.console.view.KeySource;
+import io.mandate.console.view.StoredKey;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.KeyValue;
-import io.mandate.server.console.ElectionIndex;
-import io.mandate.server.console.KeySource;
 import io.mandate.server.memory.Share;
 import io.mandate.server.raft.Replica;
 import java.lang.ref.SoftReference;
@@ -18,6 +19,33 @@ import org.jspecify.annotations.Nullable;
 final class LatestIndex implements KeySource {
     /** With its name as text, and its places in the maps. */
     private static final int INDEXED_KEY_BYTES = 640;
+
+    private record SharedKey(KeyValue stored) implements StoredKey {
+        @Override
+        public byte[] key() {
+            return stored.key().sharedArray();
+        }
+
+        @Override
+        public byte[] value() {
+            return stored.value().sharedArray();
+        }
+
+        @Override
+        public int valueBytes() {
+            return stored.value().size();
+        }
+
+        @Override
+        public long creation() {
+            return stored.createRevision();
+        }
+
+        @Override
+        public long leaseId() {
+            return stored.leaseId();
+        }
+    }
 
     private final Replica replica;
     private SoftReference<@Nullable ElectionIndex> kept = new SoftReference<>(null);
@@ -40,22 +68,25 @@ final class LatestIndex implements KeySource {
     }
 
     @Override
-    public Stream<KeyValue> leased() {
+    public Stream<StoredKey> leased() {
         Keyspace keyspace = replica.keyspace();
         return keyspace.leases().stream()
                 .flatMap(lease -> keyspace.keysOf(lease.id()).stream())
-                .flatMap(key -> KeySection.first(keyspace, KeyRange.single(key), 1).keyValues().stream());
+                .flatMap(key -> first(KeyRange.single(key), 1));
     }
 
     @Override
-    public List<KeyValue> withPrefix(String prefix, int limit) {
-        return KeySection.first(replica.keyspace(), KeyRange.prefix(Bytes.utf8(prefix)), limit)
-                .keyValues();
+    public List<StoredKey> withPrefix(String prefix, int limit) {
+        return first(KeyRange.prefix(Bytes.utf8(prefix)), limit).toList();
     }
 
     @Override
-    public Optional<KeyValue> read(String key) {
-        return KeySection.first(replica.keyspace(), KeyRange.single(Bytes.utf8(key)), 1).keyValues().stream()
-                .findAny();
+    public Optional<StoredKey> read(String key) {
+        return first(KeyRange.single(Bytes.utf8(key)), 1).findAny();
+    }
+
+    private Stream<StoredKey> first(KeyRange keys, int limit) {
+        return KeySection.first(replica.keyspace(), keys, limit).keyValues().stream()
+                .map(SharedKey::new);
     }
 }

@@ -1,5 +1,6 @@
 package io.mandate.server.etcd.console;
 
+import io.mandate.console.view.Views;
 import io.mandate.etcdapi.console.ElectionRow;
 import io.mandate.etcdapi.console.LeaseRow;
 import io.mandate.etcdapi.console.View;
@@ -7,7 +8,6 @@ import io.mandate.etcdapi.console.ViewRequest;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.Lease;
-import io.mandate.server.console.Views;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.lease.LeaseKeeper;
@@ -56,7 +56,7 @@ record LeaseSection(Replica replica, LeaseKeeper keeper) implements Section {
                 .setFirstKey(keys.stream()
                         .findFirst()
                         .filter(key -> caller.meets(Requirement.read(KeyRange.single(key))))
-                        .map(Views::shortened)
+                        .map(key -> Views.shortened(key.sharedArray()))
                         .orElse(""))
                 .setMayRevoke(!caller.user().isEmpty() && caller.meets(Requirement.renewLease(lease.id())));
     }

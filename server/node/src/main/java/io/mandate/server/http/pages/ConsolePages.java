@@ -1,6 +1,6 @@
 package io.mandate.server.http.pages;
 
-import io.mandate.server.console.ConsoleFiles;
+import io.mandate.console.page.ConsoleFiles;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

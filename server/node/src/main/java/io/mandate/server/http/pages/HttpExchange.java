@@ -1,6 +1,6 @@
 package io.mandate.server.http.pages;
 
-import io.mandate.server.console.ConsoleFiles;
+import io.mandate.console.page.ConsoleFiles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -1,0 +1,62 @@
+package io.mandate.console.page;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/** The files of the page. They hold no data, so they need no user. */
+public final class ConsoleFiles {
+    /** The content security policy of the page: nothing from other hosts, no inline script, and no frame around it. */
+    public static final String POLICY =
+            "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private static final String INDEX = "index.html";
+    private static final List<String> PARTS = List.of(
+            "console.css",
+            "icon.svg",
+            "main.js",
+            "stream.js",
+            "elements.js",
+            "sections.js",
+            "history.js",
+            "jobs.js",
+            "map.js");
+    private static final Map<String, String> TYPES =
+            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
+
+    /** What serves the page. The page leaves out what that does not have. */
+    public enum Host {
+        NODE,
+        COMMAND
+    }
+
+    /** A file with its content type. */
+    public record Content(String type, String text) {}
+
+    private ConsoleFiles() {}
+
+    /** The names of the files by the paths of their URLs. */
+    public static Map<String, String> byPath() {
+        Map<String, String> names = new HashMap<>(Map.of("/console", INDEX, "/console/", INDEX));
+        PARTS.forEach(name -> names.put("/console/" + name, name));
+        return names;
+    }
+
+    /** Reads one of the files, which blocks. */
+    public static Content read(String name, Host host) {
+        try (InputStream file = Objects.requireNonNull(ConsoleFiles.class.getResourceAsStream(name), name)) {
+            String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
+            return new Content(
+                    TYPES.get(name.substring(name.indexOf('.') + 1)) + "; charset=utf-8",
+                    text.replace("{{host}}", host.name().toLowerCase(Locale.ROOT)));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.mandate.console.store;
+
+import io.mandate.console.view.ElectionIndex;
+import io.mandate.election.spi.KeyLayout;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds the keys of elections and workloads by their names, without a list of all keys. Reads once. */
+final class NamedKeys {
+    /** Returns the keys with any of some prefixes, by one request. */
+    interface Lists {
+        List<Entry> of(List<String> prefixes);
+    }
+
+    /** The token of a line of a history. */
+    private static final Pattern TOKEN = Pattern.compile("^(\\d{1,18})\t", Pattern.MULTILINE);
+
+    private static final int CAUSES_MAX = 16;
+
+    private final Lists lists;
+    private final int batchMax;
+    private final Snapshot into;
+
+    /** The prefixes that the user may not read. */
+    private final List<String> refused = new ArrayList<>();
+
+    private NamedKeys(Lists lists, int batchMax, Snapshot into) {
+        this.lists = lists;
+        this.batchMax = batchMax;
+        this.into = into;
+    }
+
+    static void read(List<String> names, Lists lists, int batchMax, Snapshot into) {
+        new NamedKeys(lists, batchMax, into).read(names);
+    }
+
+    private void read(List<String> names) {
+        List<Entry> first = readFirst(names);
+        for (String name : names) {
+            if (KeyLayout.prefixesOf(name).stream()
+                    .allMatch(prefix ->
+                            isReadable(prefix) && into.withPrefix(prefix, 1).isEmpty())) {
+                into.addAbsent(name);
+            }
+        }
+        list(first.stream().flatMap(entry -> KeyLayout.prefixesBehind(entry.key(), entry.value()).stream()));
+        readMoves();
+    }
+
+    /** A store refuses a request as a whole, so after a refusal each name is tried alone. */
+    private List<Entry> readFirst(List<String> names) {
+        try {
+            return list(names.stream().flatMap(name -> KeyLayout.prefixesOf(name).stream()));
+        } catch (StoreException failure) {
+            requireDenied(failure);
+        }
+        names.forEach(this::examineRights);
+        return list(names.stream().flatMap(name -> KeyLayout.prefixesOf(name).stream()));
+    }
+
+    /** Without its candidates, the history and the jobs of an election would say that it has no leader. */
+    private void examineRights(String name) {
+        String candidates = name + "/";
+        String history = KeyLayout.historyPrefix() + candidates;
+        if (isDenied(List.of(candidates))) {
+            refused.addAll(List.of(candidates, history));
+            into.notice("The user may not read '" + name + "': grant it read for the prefixes " + candidates + " and "
+                    + history + ".");
+        } else if (isDenied(KeyLayout.prefixesOf(name))) {
+            refused.add(history);
+            into.notice("The user may not read the history and the jobs of '" + name
+                    + "': grant it read for the prefix " + history + ".");
+        }
+    }
+
+    private boolean isDenied(List<String> prefixes) {
+        try {
+            lists.of(prefixes);
+            return false;
+        } catch (StoreException failure) {
+            requireDenied(failure);
+            return true;
+        }
+    }
+
+    /** Judges by the text of the gRPC status among the causes, because this module does not have gRPC. */
+    private static boolean isDenial(StoreException failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause -> String.valueOf(cause.getMessage()).startsWith("PERMISSION_DENIED"));
+    }
+
+    private static void requireDenied(StoreException failure) {
+        if (!isDenial(failure)) {
+            throw failure;
+        }
+    }
+
+    private boolean isReadable(String prefix) {
+        return refused.stream().noneMatch(prefix::startsWith);
+    }
+
+    /** Elections work without the right to read the moves, so its lack matters only if one was moved. */
+    private void readMoves() {
+        try {
+            lists.of(List.of(KeyLayout.movePrefix())).forEach(into::add);
+        } catch (StoreException unreadable) {
+            String warning = "The tokens of elections that were moved here may be too small: ";
+            if (!isDenial(unreadable)) {
+                into.notice(warning + unreadable.getMessage());
+            } else if (hasMovedElection()) {
+                into.notice(warning + "grant the user read for the prefix " + KeyLayout.movePrefix() + ".");
+            }
+        }
+    }
+
+    /** Without a move, a token is a revision from before the history was written. */
+    private boolean hasMovedElection() {
+        return into.entries(KeyLayout.historyPrefix()).anyMatch(history -> {
+            Matcher token = TOKEN.matcher(history.value());
+            return token.results().anyMatch(found -> Long.parseLong(found.group(1)) > history.version());
+        });
+    }
+
+    /** Adds the keys, and returns those for which the snapshot had room. */
+    private List<Entry> list(Stream<String> prefixes) {
+        List<Entry> added = new ArrayList<>();
+        List<String> wanted = prefixes.filter(this::isReadable)
+                .distinct()
+                .limit(ElectionIndex.KEYS_MAX)
+                .toList();
+        for (List<String> batch : Survey.batches(wanted, batchMax)) {
+            if (into.isIncomplete()) {
+                break;
+            }
+            for (Entry entry : lists.of(batch)) {
+                into.add(entry);
+                if (!into.isIncomplete()) {
+                    added.add(entry);
+                }
+            }
+        }
+        return added;
+    }
+}

@@ -1,0 +1,27 @@
+package io.mandate.console.store;
+
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import java.util.List;
+
+/** Reads named elections and workloads from a store that has leases of its own. */
+public record NamedSurvey(LeaseStore store) implements Survey {
+    /** Of the keys with the prefix of one named election. */
+    private static final int LISTED_MAX = 1_000;
+
+    @Override
+    public void read(List<String> names, Snapshot into) {
+        NamedKeys.read(names, prefixes -> withPrefixes(prefixes, into), LeaseStore.BATCH_MAX, into);
+    }
+
+    private List<Entry> withPrefixes(List<String> prefixes, Snapshot into) {
+        List<List<Entry>> found = Survey.await(store.listAll(prefixes, LISTED_MAX));
+        for (int i = 0; i < prefixes.size(); i++) {
+            // The keys of a workload are read partition by partition afterwards.
+            if (found.get(i).size() == LISTED_MAX && found.get(i).stream().noneMatch(key -> key.leaseId() != 0)) {
+                into.notice("Only the first " + LISTED_MAX + " keys of '" + prefixes.get(i) + "' were examined.");
+            }
+        }
+        return found.stream().flatMap(List::stream).toList();
+    }
+}

@@ -1,0 +1,26 @@
+package io.mandate.console.view;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The keys that a console shows. No method waits for a network. */
+public interface KeySource {
+    /** Keys that are on a lease, in any order. */
+    Stream<StoredKey> leased();
+
+    /** The first keys with a prefix. */
+    List<StoredKey> withPrefix(String prefix, int limit);
+
+    Optional<StoredKey> read(String key);
+
+    /** Whether a lease may have run out, although its keys are there. */
+    default boolean isUnconfirmed(long leaseId) {
+        return false;
+    }
+
+    /** Whether the store has keys that this lacks. */
+    default boolean isIncomplete() {
+        return false;
+    }
+}

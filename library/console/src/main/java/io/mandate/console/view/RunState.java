@@ -1,0 +1,27 @@
+package io.mandate.console.view;
+
+/** What has become of a run whose end is not recorded. Only a leader writes that end, so a dead one leaves none. */
+public enum RunState {
+    /** Its term is the election's current one. */
+    RUNNING,
+    /** It is not known whether its term lasts. */
+    UNCONFIRMED,
+    /** Its term has ended. */
+    CUT_OFF;
+
+    /**
+     * Judges a run by its election. A smaller token of the leader proves no end: the leader may have been read before
+     * the job, or without the moves that raise its token.
+     *
+     * @param leaderToken 0 if the election has no leader
+     * @param isConfirmed whether the leader, or the lack of one, is known
+     */
+    public static RunState of(long runToken, long leaderToken, boolean isConfirmed) {
+        if (leaderToken > runToken) {
+            return CUT_OFF;
+        } else if (!isConfirmed) {
+            return UNCONFIRMED;
+        }
+        return leaderToken == 0 ? CUT_OFF : RUNNING;
+    }
+}

@@ -1,0 +1,49 @@
+package io.mandate.console.view;
+
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Bytes as text from which the page can tell them all. A byte that is no UTF-8 becomes one of the last 256 code points,
+ * which are for private use; those themselves are sent as their four bytes.
+ */
+final class ShownText {
+    /** Stands for the byte 0; elements.js has the same. */
+    private static final int FIRST_BYTE = 0x10ff00;
+
+    private ShownText() {}
+
+    /** The first {@code bytesMax} bytes, without a character that they cut, and the size if there are more. */
+    static String of(byte[] bytes, int bytesMax) {
+        boolean isWhole = bytes.length <= bytesMax;
+        ByteBuffer rest = ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, bytesMax));
+        CharBuffer decoded = CharBuffer.allocate(rest.remaining());
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        StringBuilder text = new StringBuilder();
+        while (true) {
+            CoderResult result = decoder.decode(rest, decoded.clear(), isWhole);
+            decoded.flip().codePoints().forEach(letter -> appendLetter(letter, text));
+            if (!result.isError()) {
+                return isWhole ? text.toString() : text + "… (" + bytes.length + " bytes)";
+            }
+            appendByte(rest.get(), text);
+        }
+    }
+
+    private static void appendLetter(int letter, StringBuilder text) {
+        if (letter < FIRST_BYTE) {
+            text.appendCodePoint(letter);
+        } else {
+            for (byte part : Character.toString(letter).getBytes(StandardCharsets.UTF_8)) {
+                appendByte(part, text);
+            }
+        }
+    }
+
+    private static void appendByte(byte value, StringBuilder text) {
+        text.appendCodePoint(FIRST_BYTE + Byte.toUnsignedInt(value));
+    }
+}
