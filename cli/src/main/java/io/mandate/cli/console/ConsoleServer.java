@@ -117,9 +117,7 @@ public final class ConsoleServer implements AutoCloseable {
             }
             Headers headers = exchange.getResponseHeaders();
             headers.set("Content-Type", response.type);
-            headers.set("Content-Security-Policy", ConsoleFiles.POLICY);
-            headers.set("X-Content-Type-Options", "nosniff");
-            headers.set("Cache-Control", "no-store");
+            ConsoleFiles.HEADERS.forEach(headers::set);
             byte[] body = response.text.getBytes(StandardCharsets.UTF_8);
             boolean isHead = exchange.getRequestMethod().equals("HEAD");
             exchange.sendResponseHeaders(response.status, isHead ? -1 : body.length);

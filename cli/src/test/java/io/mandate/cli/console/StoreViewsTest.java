@@ -179,6 +179,14 @@ class StoreViewsTest {
             View elections = look(console, ViewRequest.Section.ELECTIONS);
 
             assertThat(job.getLastRun().getFailure()).contains("<b>no money</b>");
+            assertThat(job.getHistoryList()).isEmpty();
+            assertThat(view(console, ViewRequest.Section.JOBS, "shop/bill")
+                            .getJob()
+                            .getHistoryList())
+                    .extracting(run -> run.getNumber() + " " + run.getRequested() + " " + run.getResult())
+                    .containsExactly("1 true FAILED");
+            assertThat(view(console, ViewRequest.Section.JOBS, "shop/other").hasJob())
+                    .isFalse();
             assertThat(job.getMaySteer()).isFalse();
             assertThat(elections.getElectionsList())
                     .extracting(row -> row.getName() + " " + row.getLeader())

@@ -9,12 +9,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** The files of the page. They hold no data, so they need no user. */
 public final class ConsoleFiles {
     /** The content security policy of the page: nothing from other hosts, no inline script, and no frame around it. */
     public static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    /** The headers of each answer to the page. */
+    public static final Map<String, String> HEADERS =
+            Map.of("Content-Security-Policy", POLICY, "X-Content-Type-Options", "nosniff", "Cache-Control", "no-store");
 
     private static final String INDEX = "index.html";
     private static final List<String> PARTS = List.of(
@@ -26,6 +31,8 @@ public final class ConsoleFiles {
             "sections.js",
             "history.js",
             "jobs.js",
+            "runs.js",
+            "application.js",
             "map.js");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
@@ -33,7 +40,8 @@ public final class ConsoleFiles {
     /** What serves the page. The page leaves out what that does not have. */
     public enum Host {
         NODE,
-        COMMAND
+        COMMAND,
+        APPLICATION
     }
 
     /** A file with its content type. */
@@ -50,11 +58,30 @@ public final class ConsoleFiles {
 
     /** Reads one of the files, which blocks. */
     public static Content read(String name, Host host) {
+        return read(name, host, "/console");
+    }
+
+    /**
+     * Reads the page for an application.
+     *
+     * @param base the URL below which it serves the {@linkplain #part parts}, escaped for HTML
+     */
+    public static Content page(String base) {
+        return read(INDEX, Host.APPLICATION, base);
+    }
+
+    /** Reads a file that the page loads; empty for any other name. */
+    public static Optional<Content> part(String name) {
+        return Optional.of(name).filter(PARTS::contains).map(known -> read(known, Host.APPLICATION));
+    }
+
+    private static Content read(String name, Host host, String base) {
         try (InputStream file = Objects.requireNonNull(ConsoleFiles.class.getResourceAsStream(name), name)) {
             String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
             return new Content(
                     TYPES.get(name.substring(name.indexOf('.') + 1)) + "; charset=utf-8",
-                    text.replace("{{host}}", host.name().toLowerCase(Locale.ROOT)));
+                    text.replace("{{host}}", host.name().toLowerCase(Locale.ROOT))
+                            .replace("{{base}}", base));
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }

@@ -91,6 +91,11 @@ final class SharedPoll implements AutoCloseable {
             long startNanos = clock.getAsLong();
             Snapshot keys = new Snapshot();
             List<String> names = shown.get();
+            if (names.size() > StoreConsole.NAMES_MAX) {
+                names = names.subList(0, StoreConsole.NAMES_MAX);
+                keys.notice(
+                        "Only " + names.size() + " elections and workloads are read: 'mandate console' shows others.");
+            }
             present.survey.read(names, keys);
             keys.absent().forEach(name -> keys.notice(store.absenceOf(present.store, group, name)));
             boolean hasNone = !names.isEmpty() && keys.absent().containsAll(names);

@@ -122,7 +122,7 @@ public final class StoreConsole implements AutoCloseable {
         List<String> shown = names.get();
         if (!shown.isEmpty() && !shown.contains(election)) {
             throw new Refusal(
-                    Refusal.FORBIDDEN, "this console shows only " + shown + ": name the election at its start");
+                    Refusal.FORBIDDEN, "this console shows only " + shown + ": add the election to its names");
         }
         SharedPoll poll = poll(group);
         if (!actions.tryAcquire()) {
@@ -159,6 +159,9 @@ public final class StoreConsole implements AutoCloseable {
     }
 
     private static Refusal refusal(Throwable failure) {
+        if (failure instanceof Refusal own) {
+            return own;
+        }
         String why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         if (failure instanceof NoSuchElementException) {
             return new Refusal(Refusal.NOT_FOUND, why);

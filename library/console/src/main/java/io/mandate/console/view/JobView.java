@@ -3,6 +3,7 @@ package io.mandate.console.view;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
+import io.mandate.election.NumberedRun;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,7 @@ public final class JobView {
 
     private JobView() {}
 
-    /** The jobs whose name, or whose election's name, begins as the request says. */
+    /** The jobs whose name, or whose election's name, begins as the request says, and one with its history. */
     public static Fields of(ElectionIndex index, Query request, Viewer viewer) {
         List<Map.Entry<KeyLayout.Job, StoredKey>> jobs = index.jobs().entrySet().stream()
                 .filter(job -> job.getKey().election().startsWith(request.prefix())
@@ -29,11 +30,18 @@ public final class JobView {
         Fields view = new Fields().with("total", jobs.size()).with("notice", index.notice());
         jobs.stream()
                 .limit(Views.ROWS_MAX)
-                .forEach(job -> view.add("jobs", row(index, job.getKey(), job.getValue(), viewer)));
+                .forEach(job -> view.add("jobs", row(index, job.getKey(), job.getValue(), viewer, 0)));
+        jobs.stream()
+                .filter(job -> request.name().isEmpty()
+                        || request.name()
+                                .equals(job.getKey().election() + "/"
+                                        + job.getKey().name()))
+                .findFirst()
+                .ifPresent(job -> view.with("job", row(index, job.getKey(), job.getValue(), viewer, Views.ROWS_MAX)));
         return view;
     }
 
-    private static Fields row(ElectionIndex index, KeyLayout.Job job, StoredKey record, Viewer viewer) {
+    private static Fields row(ElectionIndex index, KeyLayout.Job job, StoredKey record, Viewer viewer, int runsMax) {
         Fields row = new Fields().with("election", job.election()).with("name", job.name());
         if (record.valueBytes() > LeaseStore.VALUE_BYTES_MAX) {
             return row.with("unreadable", "The value of its key is longer than any record of a job.");
@@ -48,6 +56,14 @@ public final class JobView {
                                             "result",
                                             index.stateOf(job.holder(text)).name())));
             status.lastRun().ifPresent(run -> row.with("last_run", row(run)));
+            List<NumberedRun> history = job.history(text);
+            history.stream().limit(runsMax).forEach(run -> row.add("history", row(run)));
+            history.stream()
+                    .map(NumberedRun::run)
+                    .filter(run -> run.result() != JobRun.Result.SUCCEEDED)
+                    .findFirst()
+                    .ifPresent(
+                            run -> row.with("last_failure_millis", run.began().toEpochMilli()));
             return row.with("schedule", shown(status.schedule()))
                     .with("paused", status.paused())
                     .with("run_requested", status.runRequested())
@@ -60,6 +76,14 @@ public final class JobView {
         } catch (IllegalArgumentException foreign) {
             return row.with("unreadable", shown(String.valueOf(foreign.getMessage())));
         }
+    }
+
+    private static Fields row(NumberedRun numbered) {
+        JobRun run = numbered.run();
+        return row(run).with("number", numbered.number())
+                .with("slot_millis", run.slot().toEpochMilli())
+                .with("attempt", run.attempt())
+                .with("requested", run.requested());
     }
 
     private static Fields row(JobRun run) {

@@ -2,7 +2,7 @@
 
 export const find = (selector) => document.querySelector(selector);
 
-/** What serves the page: 'node', or 'command' for `mandate console`. */
+/** What serves the page: 'node', 'application', or 'command' for `mandate console`. */
 export const { host } = document.documentElement.dataset;
 
 export function element(tag, properties, ...children) {
@@ -42,7 +42,7 @@ export function say(selector, text) {
 /** What is shown: section, group, key (a prefix) and name. It is in the address, so links and Back work. */
 export function place() {
   const given = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  return { section: 'elections', key: '', name: '', ...given, group: Number(given.group) || 0 };
+  return { section: host === 'application' ? 'jobs' : 'elections', key: '', name: '', ...given, group: Number(given.group) || 0 };
 }
 
 export function address(changes) {
@@ -98,7 +98,7 @@ export function named(name) {
   return element('span', {}, swatch, name ? literal(name) : '(no name)');
 }
 
-/** Scrolls to the chosen election or workload, which is below a table of any length. */
+/** Scrolls to the chosen election, job or workload, which is below a table of any length. */
 export function reveal() {
   document.querySelector('section:not([hidden]) > div:not([hidden])')?.scrollIntoView();
 }
@@ -116,4 +116,13 @@ export function countDown() {
     firstChild.value = left;
     lastChild.textContent = duration(left);
   }
+}
+
+/** Chooses the election, job or workload to show in detail. */
+export function link(name, label = literal(name)) {
+  // A click on the chosen one does not change the address.
+  const onclick = () => {
+    if (name === place().name) reveal();
+  };
+  return element('a', { href: address({ name }), onclick }, label);
 }

@@ -1,26 +1,16 @@
 // The jobs of all elections, with their actions.
 
-import { address, bad, count, duration, element, fill, good, literal, place, say, visible } from './elements.js';
+import { address, bad, count, duration, element, fill, good, link, literal, place, say, visible } from './elements.js';
+import { outcome, showRuns, time, took, withNote } from './runs.js';
 import { call } from './stream.js';
 
 /** Clocks differ, and a leader takes a moment to claim a slot. */
 const OVERDUE_MILLIS = 10_000;
 const DONE = { RUN: 'A run of % is requested.', PAUSE: '% is paused.', RESUME: '% is resumed.' };
 
-const withNote = (first, ...notes) =>
-  element('div', {}, first, ...notes.filter(Boolean).map((note) => element('small', {}, note)));
-const took = (millis) => (millis < 1_000 ? `${millis} ms` : duration(millis));
-
 /** A schedule has its periods in the form of ISO 8601, such as PT1H30M. */
 const readable = (schedule) => schedule.replace(/\bPT((?:[\d.]+[HMS])+)\b/g,
   (_, parts) => parts.replace('H', ' h ').replace('M', ' min ').replace('S', ' s').trim());
-
-/** The date is left out for today. */
-function time(millis) {
-  const at = new Date(Number(millis));
-  const isToday = at.toDateString() === new Date().toDateString();
-  return element('time', { title: at.toISOString() }, isToday ? at.toLocaleTimeString() : at.toLocaleString());
-}
 
 const on = ({ candidate }) => candidate && element('span', {}, 'on ', literal(candidate));
 
@@ -41,13 +31,9 @@ function state({ running, run_requested: requested, paused, next_slot_millis: ne
   return requested ? 'run requested' : 'waiting';
 }
 
-/** Shows its first lines, and all while it has the focus. */
-const folded = (text) => element('span', { className: 'folded', tabIndex: 0, title: visible(text) }, literal(text));
-
-function result({ last_run: { result: name, failure }, last_success_millis: success }) {
-  if (name === 'SUCCEEDED') return good('succeeded');
-  return withNote(bad(name.toLowerCase().replace('_', ' ')), failure && folded(failure),
-    success ? element('span', {}, 'last success ', time(success)) : 'no success yet');
+function result({ last_run: last, last_success_millis: success, last_failure_millis: failure }) {
+  if (last.result === 'SUCCEEDED') return outcome(last, failure && element('span', {}, 'last failure ', time(failure)));
+  return outcome(last, success ? element('span', {}, 'last success ', time(success)) : 'no success yet');
 }
 
 function nextRun({ paused, running, next_slot_millis: next }) {
@@ -79,10 +65,10 @@ function actions(job) {
 
 function row(job) {
   const { election, name = '', schedule, last_run: last, runs, failures, skips, unreadable } = job;
-  const link = element('a', { href: address({ section: 'elections', key: '', name: election }) }, literal(election));
+  const owner = element('a', { href: address({ section: 'elections', key: '', name: election }) }, literal(election));
   const id = JSON.stringify([election, name]);
-  const title = withNote(name ? literal(name) : '(no name)', element('span', {}, 'of ', link),
-    schedule && literal(readable(schedule)));
+  const title = withNote(link(`${election}/${name}`, name ? literal(name) : '(no name)'),
+    element('span', {}, 'of ', owner), schedule && literal(readable(schedule)));
   if (unreadable) return [id, title, bad('unreadable'), '', withNote('', literal(unreadable)), '', '', ''];
   const length = last?.duration_millis && `took ${took(Number(last.duration_millis))}`;
   return [
@@ -92,6 +78,7 @@ function row(job) {
   ];
 }
 
-export function showJobs({ jobs = [] }) {
+export function showJobs({ jobs = [], job }) {
   fill('#job-rows', jobs.map(row));
+  showRuns(job);
 }

@@ -8,9 +8,12 @@ const RETRY_MILLIS = 1_000;
 const COUNTDOWN_MILLIS = 100;
 const ROWS_MAX = 200;
 const ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+/** An application's own pages share the storage with this one. */
+const THEME = host === 'application' ? 'mandate-theme' : 'theme';
 const SILENT = {
   node: 'This node does not answer, and the page shows its last state. Every other node has a console too.',
   command: 'The command "mandate console" does not answer, and the page shows its last state.',
+  application: 'The application does not answer, and the page shows its last state.',
 };
 
 for (const part of document.querySelectorAll(`[data-only]:not([data-only=${host}])`)) part.remove();
@@ -31,7 +34,7 @@ function setState(text, live = false) {
 function showContent() {
   login.hidden = true;
   find('#content').hidden = false;
-  find('#log-out').hidden = !sessionStorage.token;
+  find('#log-out').hidden = host === 'application' || !sessionStorage.token;
 }
 
 function show(view, memory) {
@@ -55,7 +58,10 @@ function show(view, memory) {
 }
 
 function failed(failure) {
-  if (failure.needsLogin) {
+  if (failure.needsLogin && host === 'application') {
+    setState('Not logged in');
+    say('#notice', failure.message);
+  } else if (failure.needsLogin) {
     if (host === 'command' && sessionStorage.token) say('#failure', failure.message);
     sessionStorage.removeItem('token');
     setState('Not logged in');
@@ -144,8 +150,8 @@ find('#pause').onclick = ({ target }) => {
   connect();
 };
 find('#dark').onclick = ({ target }) => {
-  localStorage.theme = target.ariaPressed === 'true' ? 'light' : 'dark';
-  setDark(localStorage.theme === 'dark');
+  localStorage[THEME] = target.ariaPressed === 'true' ? 'light' : 'dark';
+  setDark(localStorage[THEME] === 'dark');
 };
 document.onkeydown = (event) => {
   if (event.key === '/' && event.target.tagName !== 'INPUT') {
@@ -156,6 +162,6 @@ document.onkeydown = (event) => {
 document.onvisibilitychange = connect;
 window.onhashchange = navigate;
 
-setDark(localStorage.theme ? localStorage.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
+setDark(localStorage[THEME] ? localStorage[THEME] === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches);
 setInterval(() => document.body.classList.contains('stale') || countDown(), COUNTDOWN_MILLIS);
 navigate();

@@ -1,7 +1,7 @@
 // A function for each section, which shows a view. JSON leaves out zeros, empty texts and empty lists.
 
 import {
-  address, bad, count, countdown, duration, element, fill, good, hex, literal, named, place, reveal, say, size,
+  address, bad, count, countdown, duration, element, fill, good, hex, link, literal, named, place, say, size,
 } from './elements.js';
 import { showElection } from './history.js';
 import { showJobs } from './jobs.js';
@@ -9,14 +9,6 @@ import { showMap } from './map.js';
 import { call } from './stream.js';
 
 const EVENTS_MAX = 200;
-
-function link(name) {
-  // A click on the chosen one does not change the address.
-  const onclick = () => {
-    if (name === place().name) reveal();
-  };
-  return element('a', { href: address({ name }), onclick }, literal(name));
-}
 
 function elections({ elections: rows = [], leases: times = [], election }) {
   fill('#election-rows', rows.map(({ name = '', leader = '', token = '', lease, candidates, unconfirmed }) => [

@@ -1,12 +1,23 @@
-// Calls to what has served this page: a node's JSON gateway, or `mandate console`.
+// Calls to what has served this page: a node's JSON gateway, `mandate console`, or an application.
 
+import { read, steer } from './application.js';
 import { host } from './elements.js';
 
 /** A frozen node closes no connection. */
 const SILENCE_MILLIS_MAX = 15_000;
-const POLL_MILLIS = 500;
+const POLL_MILLIS = host === 'application' ? 1_000 : 500;
+
+/** An application's login or proxy answers in its own way, and not with a message of the console. */
+async function ofApplication(answer) {
+  if (answer.headers.has('mandate-console')) return answer;
+  if (answer.type === 'opaqueredirect' || answer.status === 401 || answer.ok) {
+    throw new Refusal('You are no longer logged in to the application: reload the page.', 401);
+  }
+  throw new Refusal(`The application has refused the request with HTTP status ${answer.status}.`);
+}
 
 async function post(path, request, group, signal) {
+  if (host === 'application') return ofApplication(await (path === 'mandate/job' ? steer : read)(request, signal));
   const headers = { 'mandate-group': group };
   if (sessionStorage.token) headers.authorization = sessionStorage.token;
   return fetch(`/v3/${path}`, { method: 'POST', headers, body: JSON.stringify(request), signal });
@@ -20,11 +31,11 @@ export class Refusal extends Error {
   }
 
   get isOfStore() {
-    return host === 'command' && this.status === 503;
+    return host !== 'node' && this.status === 503;
   }
 
   get needsLogin() {
-    if (host === 'command') return this.status === 401;
+    if (host !== 'node') return this.status === 401;
     return /user name is empty|invalid auth token|revision of auth store is old/.test(this.message);
   }
 }
@@ -49,7 +60,7 @@ export async function* views(request, group, controller) {
     return promise.finally(() => clearTimeout(timer));
   };
   const ask = () => inTime(post('mandate/console', request, group, controller.signal));
-  while (host === 'command') {
+  while (host !== 'node') {
     const answer = await ask();
     yield viewOf(await inTime(answer.text()), answer.status);
     await new Promise((resolve) => { setTimeout(resolve, POLL_MILLIS); });
