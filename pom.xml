@@ -51,6 +51,7 @@
     <module>library/integrations/shedlock-conformance</module>
     <module>library/integrations/spring-integration</module>
     <module>library/integrations/spring-boot</module>
+    <module>library/integrations/spring-boot-console</module>
     <module>library/integrations/spring-boot-test</module>
     <module>library/integrations/spring-boot-4</module>
     <module>library/integrations/spring-boot-oldest</module>

@@ -72,6 +72,11 @@
       </dependency>
       <dependency>
         <groupId>io.mandate</groupId>
+        <artifactId>mandate-spring-boot-starter-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.mandate</groupId>
         <artifactId>mandate-spring-integration</artifactId>
         <version>${project.version}</version>
       </dependency>

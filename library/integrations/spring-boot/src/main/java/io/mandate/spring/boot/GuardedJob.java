@@ -59,7 +59,10 @@ public @interface GuardedJob {
     @AliasFor(annotation = LeaderScheduled.class)
     MissedRuns missedRuns() default MissedRuns.CATCH_UP;
 
-    /** The policy for a run that has failed. By default it is retried until the next slot is due. */
+    /**
+     * The policy for a run that has failed. By default it is retried until the next slot is due, or for as long as an
+     * outage of its database lasts.
+     */
     @AliasFor(annotation = LeaderScheduled.class)
     FailedRuns failedRuns() default FailedRuns.RETRY;
 

@@ -2,6 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.EndpointAccess;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -25,17 +26,11 @@ class ActuatorConfiguration {
         @Bean
         @ConditionalOnAvailableEndpoint
         MandateEndpoint mandateEndpoint(LeaseStore store, ApplicationCandidates candidates, Environment environment) {
+            // Spring Boot before 3.4 offers every operation of an exposed endpoint.
             boolean bootLimitsAccess = ClassUtils.isPresent(
                     "org.springframework.boot.actuate.endpoint.Access", Endpoints.class.getClassLoader());
-            return new MandateEndpoint(store, candidates, !bootLimitsAccess && !allowsActions(environment));
-        }
-
-        /** Spring Boot before 3.4 knows none of these properties, and offers every operation of an exposed endpoint. */
-        private static boolean allowsActions(Environment environment) {
-            String all = "unrestricted";
-            String byDefault = environment.getProperty("management.endpoints.access.default", "read-only");
-            return all.equalsIgnoreCase(environment.getProperty("management.endpoint.mandate.access", byDefault))
-                    && all.equalsIgnoreCase(environment.getProperty("management.endpoints.access.max-permitted", all));
+            return new MandateEndpoint(
+                    store, candidates, !bootLimitsAccess && !EndpointAccess.allowsActions("mandate", environment));
         }
     }
 

@@ -1,0 +1,58 @@
+package io.mandate.spring.boot.console;
+
+import io.mandate.console.store.Refusal;
+import io.mandate.console.store.ShownStore;
+import io.mandate.election.spi.StoredElections;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.MandateConfigurationException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The application's own connection to its store, and its part of that store. The application's login says nothing about
+ * the jobs of other applications in the same table, so those are neither shown nor steered.
+ *
+ * @param further the names that {@link #NAMES} adds
+ */
+record ApplicationStore(
+        LeaseStore store, ApplicationCandidates candidates, JoinedElections joined, List<String> further)
+        implements ShownStore {
+    static final String NAMES = "management.endpoint.mandateconsole.names";
+
+    ApplicationStore {
+        try {
+            further.forEach(StoredElections::requireName);
+        } catch (IllegalArgumentException refused) {
+            throw new MandateConfigurationException(refused, "Correct " + NAMES + ".");
+        }
+    }
+
+    /** Never returns an empty list, which would stand for all elections of the store. */
+    List<String> names() {
+        Set<String> names = new LinkedHashSet<>(further);
+        candidates.all().forEach(candidate -> names.add(candidate.name()));
+        names.addAll(candidates.lockNames());
+        names.addAll(joined.names());
+        if (names.isEmpty()) {
+            throw new Refusal(Refusal.NOT_FOUND, "the application has joined no election: name one in " + NAMES);
+        }
+        return List.copyOf(names);
+    }
+
+    @Override
+    public LeaseStore open(int group) {
+        return store;
+    }
+
+    /** The store is the application's, and stays open. */
+    @Override
+    public void close(LeaseStore opened) {}
+
+    /** Only a name from the property can be misspelt. A lock has no keys while it is free. */
+    @Override
+    public String absenceOf(LeaseStore opened, int group, String name) {
+        return further.contains(name) ? ShownStore.super.absenceOf(opened, group, name) : "";
+    }
+}

@@ -1,0 +1,50 @@
+package io.mandate.spring.boot.console;
+
+import io.mandate.console.store.Refusal;
+import io.mandate.console.view.Fields;
+import java.net.URI;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request and its response, in Spring MVC or WebFlux.
+ *
+ * @param uri as the application sees it, after the forwarded headers that it trusts
+ * @param csrf the header and the token that Spring Security expects of an action, if any; may block
+ */
+record Exchange(
+        URI uri,
+        Function<String, @Nullable String> headers,
+        Function<String, @Nullable String> parameters,
+        Supplier<Fields> csrf,
+        BiConsumer<String, String> responseHeaders) {
+
+    String parameter(String name) {
+        return Objects.requireNonNullElse(parameters.apply(name), "");
+    }
+
+    /**
+     * Refuses a page of another origin, even if the application's CORS rules allow it. The browser's own verdict also
+     * holds behind a proxy that changes the host, but browsers give it only to HTTPS and to localhost.
+     */
+    void requireOwnPage() {
+        String site = headers.apply("Sec-Fetch-Site");
+        String origin = headers.apply("Origin");
+        boolean isOwn =
+                site != null ? site.equals("same-origin") || site.equals("none") : origin == null || isOwn(origin);
+        if (!isOwn) {
+            throw new Refusal(
+                    Refusal.FORBIDDEN,
+                    "the request is from a page of another origin: open the console itself. Behind a proxy, pass the"
+                            + " Host header on, or set server.forward-headers-strategy");
+        }
+    }
+
+    private boolean isOwn(String origin) {
+        String host = origin.replaceFirst("^https?://", "");
+        return host.equalsIgnoreCase(headers.apply("Host")) || host.equalsIgnoreCase(uri.getRawAuthority());
+    }
+}

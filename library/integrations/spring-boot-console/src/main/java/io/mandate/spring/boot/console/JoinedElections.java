@@ -1,0 +1,38 @@
+package io.mandate.spring.boot.console;
+
+import io.mandate.console.store.StoreConsole;
+import io.mandate.election.ElectionMonitor;
+import io.mandate.election.ElectionRuntime;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/**
+ * Collects the elections and workloads that the application joins without an annotation. It is a post-processor, so
+ * that it watches the runtime before any bean can use that. Thread-safe.
+ */
+final class JoinedElections implements BeanPostProcessor, ElectionMonitor {
+    private final Set<String> names = new ConcurrentSkipListSet<>();
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof ElectionRuntime runtime) {
+            runtime.addMonitor(this);
+        }
+        return bean;
+    }
+
+    /** Locks may have a name for each key. The election of a spread job is found through the job. */
+    @Override
+    public void campaigns(Subject subject) {
+        int spread = subject.name().lastIndexOf("/jobs/");
+        boolean isOfJob = spread > 0 && names.contains(subject.name().substring(0, spread));
+        if (subject.kind() != Kind.LOCK && !isOfJob && names.size() <= StoreConsole.NAMES_MAX) {
+            names.add(subject.name());
+        }
+    }
+
+    Set<String> names() {
+        return names;
+    }
+}

@@ -1,0 +1,64 @@
+package io.mandate.spring.boot.console;
+
+import io.mandate.console.view.Fields;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.http.server.ServletServerHttpRequest;
+import org.springframework.security.web.csrf.CsrfToken;
+import org.springframework.util.MimeTypeUtils;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+
+/** The console as an actuator endpoint of a servlet application. */
+@WebEndpoint(id = ApplicationConsole.ID, defaultAccess = Access.READ_ONLY)
+class ServletEndpoint {
+    private final ApplicationConsole console;
+
+    ServletEndpoint(ApplicationConsole console) {
+        this.console = console;
+    }
+
+    @ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
+    public WebEndpointResponse<byte[]> read() {
+        return console.read(exchange());
+    }
+
+    @ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
+    public WebEndpointResponse<byte[]> part(@Selector String part) {
+        return console.part(exchange(), part);
+    }
+
+    @WriteOperation
+    public WebEndpointResponse<byte[]> steer(String election, String name, String action) {
+        return console.steer(exchange(), election, name, action);
+    }
+
+    private static Exchange exchange() {
+        ServletRequestAttributes present = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
+        HttpServletRequest request = present.getRequest();
+        HttpServletResponse response = Objects.requireNonNull(present.getResponse());
+        return new Exchange(
+                new ServletServerHttpRequest(request).getURI(),
+                request::getHeader,
+                request::getParameter,
+                () -> csrf(request.getAttribute("org.springframework.security.web.csrf.CsrfToken")),
+                response::setHeader);
+    }
+
+    /** Without Spring Security the attribute is null, and its class is not loaded. */
+    private static Fields csrf(@Nullable Object attribute) {
+        if (attribute == null) {
+            return new Fields();
+        }
+        CsrfToken token = (CsrfToken) attribute;
+        return new Fields().with("header", token.getHeaderName()).with("token", token.getToken());
+    }
+}

@@ -1,0 +1,184 @@
+package io.mandate.spring.boot.console;
+
+import static io.mandate.testkit.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mandate.election.Election;
+import io.mandate.election.ElectionRuntime;
+import io.mandate.election.Jobs;
+import io.mandate.election.Schedule;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.LeaderScheduled;
+import io.mandate.testkit.SimulatedStore;
+import java.net.CookieManager;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The console over HTTP, behind the default rules of Spring Security, in Spring MVC and WebFlux. */
+@Tag("integration")
+@Timeout(180)
+class ApplicationConsoleTest {
+    private static final String EXPOSED = "management.endpoints.web.exposure.include=mandateconsole";
+    private static final String JOBS = "?ask=view&section=JOBS";
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Shop {
+        @Bean
+        LeaseStore store() {
+            return SimulatedStore.inMemory();
+        }
+
+        @Bean
+        Election joinedByHand(LeaseStore store, ElectionRuntime runtime) {
+            Election joined =
+                    Election.on(store).runtime(runtime).name("by-hand").join();
+            joined.schedule(Schedule.fixedDelay(Duration.ofDays(1))).start((term, slot) -> {});
+            return joined;
+        }
+
+        @Bean
+        Election ofAnotherApplication(LeaseStore store) {
+            Election other = Election.on(store).name("other").join();
+            other.schedule(Schedule.fixedDelay(Duration.ofDays(1))).name("bill").start((term, slot) -> {});
+            return other;
+        }
+
+        @LeaderScheduled(name = "bill", cron = "0 0 0 29 2 *")
+        void bill() {}
+    }
+
+    private final HttpClient client =
+            HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
+    private String page = "";
+
+    private ConfigurableApplicationContext start(String stack, String path, String... properties) {
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(Shop.class)
+                .properties(
+                        "spring.main.web-application-type=" + stack,
+                        "spring.main.banner-mode=off",
+                        "logging.level.root=warn",
+                        "spring.application.name=shop",
+                        "server.address=127.0.0.1",
+                        "server.port=0",
+                        "spring.security.user.password=pw")
+                .properties(properties)
+                .run();
+        page = context.getEnvironment().resolveRequiredPlaceholders("http://127.0.0.1:${local.management.port}") + path;
+        return context;
+    }
+
+    /** Returns the status, the headers and the body. */
+    private String send(HttpRequest.Builder request, String... headers) throws Exception {
+        for (int i = 0; i < headers.length; i += 2) {
+            request.setHeader(headers[i], headers[i + 1]);
+        }
+        HttpResponse<String> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return answer.statusCode() + " " + answer.headers().map() + " "
+                + answer.body().replace('"', '\'');
+    }
+
+    private HttpRequest.Builder request(String rest) {
+        String login = Base64.getEncoder().encodeToString("user:pw".getBytes(StandardCharsets.UTF_8));
+        return HttpRequest.newBuilder(URI.create(page + rest)).header("Authorization", "Basic " + login);
+    }
+
+    private HttpRequest.Builder pause(String election) throws Exception {
+        String token = send(request("?ask=csrf")).replaceFirst(".*'token':'(.*)'.*", "$1");
+        return request("")
+                .header("Content-Type", "application/json")
+                .header("X-CSRF-TOKEN", token)
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        "{\"election\":\"" + election + "\",\"name\":\"bill\",\"action\":\"PAUSE\"}"));
+    }
+
+    private String awaitJob() {
+        return eventually("the job is shown", () -> send(request(JOBS)), view -> view.contains("'name':'bill'"));
+    }
+
+    private static boolean isPaused(ConfigurableApplicationContext context) {
+        return Jobs.of(context.getBean(LeaseStore.class), "shop")
+                .status("bill")
+                .join()
+                .paused();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servlet", "reactive"})
+    void isOffUntilItIsExposed(String stack) throws Exception {
+        try (ConfigurableApplicationContext context = start(stack, "/actuator/mandateconsole")) {
+            assertThat(send(request(""))).startsWith("404");
+            assertThat(context.getBeansOfType(JoinedElections.class)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servlet", "reactive"})
+    void showsOnlyTheApplicationsOwnElectionsToItsUsersAndChangesNothing(String stack) throws Exception {
+        // Spring Boot takes "enabled" for unrestricted access.
+        try (ConfigurableApplicationContext context =
+                start(stack, "/actuator/mandateconsole", EXPOSED, "management.endpoint.mandateconsole.enabled=true")) {
+            assertThat(send(HttpRequest.newBuilder(URI.create(page + JOBS)))).startsWith("401");
+            assertThat(send(request(""), "Accept", "text/html", "Sec-Fetch-Site", "cross-site"))
+                    .contains("text/html", "default-src 'self'", "src='./mandateconsole/main.js'");
+            assertThat(send(request("/main.js"))).startsWith("200").contains("text/javascript");
+            assertThat(send(request("/ConsoleFiles.class"))).startsWith("404");
+            assertThat(awaitJob()).doesNotContain("may_steer", "'other'");
+            eventually(
+                    "it is shown",
+                    () -> send(request("?ask=view&section=ELECTIONS")).contains("'by-hand'"));
+            assertThat(send(request("?ask=view&section=KEYS"))).startsWith("400");
+            assertThat(send(pause("shop"))).startsWith("403").contains("access=unrestricted");
+            assertThat(isPaused(context)).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servlet", "reactive"})
+    void steersFromItsOwnPageOnlyWhateverTheCorsRulesAllow(String stack) throws Exception {
+        try (ConfigurableApplicationContext context = start(
+                stack,
+                "/manage/jobs",
+                EXPOSED,
+                "management.server.port=0",
+                "management.server.address=127.0.0.1",
+                "management.endpoints.web.base-path=/manage",
+                "management.endpoints.web.path-mapping.mandateconsole=jobs",
+                "management.endpoints.web.cors.allowed-origins=*",
+                "management.endpoints.web.cors.allowed-methods=*",
+                "management.endpoint.mandateconsole.names=shpo",
+                "management.endpoint.mandateconsole.access=unrestricted")) {
+            assertThat(send(request(""))).contains("src='./jobs/main.js'");
+            assertThat(awaitJob()).contains("'may_steer':true", "no election or workload 'shpo'");
+            for (String header :
+                    List.of("Origin http://other.example", "Origin http://127.0.0.1:1", "Sec-Fetch-Site same-site")) {
+                for (HttpRequest.Builder request : List.of(pause("shop"), request(JOBS), request("?ask=csrf"))) {
+                    assertThat(send(request, header.split(" ", -1)))
+                            .startsWith("403")
+                            .contains("another origin");
+                }
+            }
+            assertThat(send(pause("other"))).startsWith("403").contains("shows only");
+            assertThat(isPaused(context)).isFalse();
+
+            assertThat(send(pause("shop"), "Origin", page.replace("/manage/jobs", "")))
+                    .startsWith("200");
+            assertThat(isPaused(context)).isTrue();
+        }
+    }
+}
