@@ -235,10 +235,22 @@
         </test.jvmOptions>
       </properties>
       <dependencies>
-        <!-- StoreConsoleTest starts it as a process; this has it built first. -->
+        <!-- The tests of the console start them as processes; this has them built first. -->
         <dependency>
           <groupId>io.mandate</groupId>
           <artifactId>mandate-example-spring-boot</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.mandate</groupId>
+          <artifactId>mandate-example-spring-boot-3</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
           <exclusions>

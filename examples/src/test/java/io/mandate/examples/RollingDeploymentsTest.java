@@ -38,7 +38,8 @@ class RollingDeploymentsTest {
     private static final int INSTANCES = 3;
 
     /** The example starts faster without its web server and its actuator. */
-    private static final String UNUSED_JARS = ".*(tomcat|-web|servlet|actuator|jackson|health|http|metrics)[^/]*";
+    private static final String UNUSED_JARS =
+            ".*(tomcat|-web|servlet|actuator|jackson|health|http|metrics|security)[^/]*";
 
     private static final Version FIRST = new Version(
             0,

@@ -11,7 +11,6 @@ import io.mandate.postgres.Postgres;
 import io.mandate.testkit.StoreProcess;
 import io.mandate.verify.process.TestedServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +37,6 @@ import org.openqa.selenium.Keys;
 @Timeout(900)
 class StoreConsoleTest {
     private static final String TOKEN = "0123456789abcdef";
-    private static final Path EXAMPLE =
-            Path.of("../../examples/spring-boot/target").toAbsolutePath();
 
     @AutoClose
     private final Browser browser = new Browser();
@@ -187,12 +184,8 @@ class StoreConsoleTest {
     }
 
     private StoreProcess instance(String name) throws IOException {
-        return start(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                EXAMPLE.resolve("classes") + File.pathSeparator + Files.readString(EXAMPLE.resolve("class-path")),
-                "com.example.billing.BillingApplication",
+        return start(SpringExample.command(
+                "spring-boot",
                 "--spring.main.web-application-type=none",
                 "--billing.cron=*/5 * * * * *",
                 "--mandate.candidate=" + name,
