@@ -35,14 +35,16 @@ public final class PartitionView {
         int partitions = index.workloads().getOrDefault(workload, 0);
         for (int partition = 0; partition < partitions; partition++) {
             List<StoredKey> candidates = index.candidates(KeyLayout.electionOfPartition(workload, partition));
-            map.add(
-                    "owners",
-                    candidates.isEmpty()
-                            ? NO_OWNER
-                            : members.computeIfAbsent(
-                                    ByteBuffer.wrap(candidates.get(0).value()), first -> members.size()));
+            if (candidates.isEmpty()) {
+                map.add("owners", NO_OWNER);
+                continue;
+            }
+            byte[] owner = candidates.get(0).value();
+            map.add("owners", members.computeIfAbsent(ByteBuffer.wrap(owner), first -> {
+                map.add("members", Views.shortened(owner));
+                return members.size();
+            }));
         }
-        members.keySet().forEach(member -> map.add("members", Views.shortened(member.array())));
         return map;
     }
 }

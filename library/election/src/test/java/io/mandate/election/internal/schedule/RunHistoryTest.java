@@ -77,7 +77,7 @@ class RunHistoryTest {
             JobRun run = JobRules.ended(
                     JobRules.running(new JobStep.Begin(slot, 1 + i % 3, i % 5 == 0), "a, ä".repeat(i % 25), began),
                     Optional.of(began.plusNanos(random.nextInt())).filter(end -> random.nextInt(9) > 0),
-                    JobRun.Result.values()[1 + random.nextInt(4)],
+                    List.of(JobRun.Result.values()).get(1 + random.nextInt(4)),
                     i + "\t,\n " + "𝄞".repeat(random.nextInt(1 + i)));
             all.add(run);
             add(run);
