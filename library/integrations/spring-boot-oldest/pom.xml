@@ -51,7 +51,29 @@
       <artifactId>spring-boot-starter-actuator</artifactId>
       <scope>test</scope>
       <exclusions>
-        <!-- The actuator must not hide that the starter needs a part of Micrometer. -->
+        <!-- These three must not hide that the starter needs a part of Micrometer. -->
+        <exclusion>
+          <groupId>io.micrometer</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-security</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.micrometer</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-web</artifactId>
+      <scope>test</scope>
+      <exclusions>
         <exclusion>
           <groupId>io.micrometer</groupId>
           <artifactId>*</artifactId>
@@ -85,6 +107,28 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-spring-boot-starter-console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-spring-boot-starter-console</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -94,6 +138,7 @@
         <configuration>
           <includes>
             <include>**/OldestBootTest.java</include>
+            <include>**/ApplicationConsoleTest.java</include>
             <include>**/EntitiesBeforeFenceTest.java</include>
           </includes>
           <dependenciesToScan>io.mandate:*:test-jar</dependenciesToScan>

@@ -5,7 +5,7 @@ import io.mandate.console.store.Refusal;
 import io.mandate.console.store.StoreConsole;
 import io.mandate.console.view.Fields;
 import io.mandate.console.view.Query;
-import java.net.URI;
+import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
@@ -39,18 +39,27 @@ final class ApplicationConsole implements AutoCloseable {
                                 exchange.parameter("section"),
                                 new Query(exchange.parameter("key"), exchange.parameter("name"))));
             case "csrf" -> data(exchange, () -> exchange.csrf().get().json());
-            default -> respond(exchange, WebEndpointResponse.STATUS_OK, ConsoleFiles.page(base(exchange.uri())));
+            default ->
+                respond(
+                        exchange,
+                        WebEndpointResponse.STATUS_OK,
+                        ConsoleFiles.page(HtmlUtils.htmlEscape("./" + lastSegment(exchange))));
         };
     }
 
-    /** The URL is relative, so it holds behind a proxy that adds a prefix. */
-    private static String base(URI page) {
-        String path = page.getRawPath();
-        String last = path.substring(path.lastIndexOf('/')).replaceFirst(";.*", "");
-        return HtmlUtils.htmlEscape(last.equals("/") ? "." : "." + last);
+    /** The page's URLs are relative to its last segment, so they hold behind a proxy that adds a prefix. */
+    private static String lastSegment(Exchange exchange) {
+        String path = exchange.uri().getRawPath().replaceFirst("/$", "");
+        return path.substring(path.lastIndexOf('/') + 1).replaceFirst(";.*", "");
     }
 
-    WebEndpointResponse<byte[]> part(Exchange exchange, String name) {
+    /** Serves a file of the page, and leads from a trailing slash to the page. */
+    WebEndpointResponse<byte[]> part(Exchange exchange, String... segments) {
+        String name = String.join("/", segments);
+        if (name.isEmpty()) {
+            exchange.responseHeaders().accept("Location", "../" + lastSegment(exchange));
+            return new WebEndpointResponse<>(HttpURLConnection.HTTP_SEE_OTHER);
+        }
         return ConsoleFiles.part(name)
                 .map(file -> respond(exchange, WebEndpointResponse.STATUS_OK, file))
                 .orElseGet(() -> new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND));

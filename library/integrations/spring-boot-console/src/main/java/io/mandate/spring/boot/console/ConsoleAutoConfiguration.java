@@ -7,8 +7,6 @@ import io.mandate.spring.boot.internal.EndpointAccess;
 import java.util.List;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
-import org.springframework.boot.actuate.endpoint.Access;
-import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
@@ -24,14 +22,8 @@ import org.springframework.web.server.WebFilter;
 @AutoConfiguration(after = MandateAutoConfiguration.class)
 @ConditionalOnBean(ApplicationCandidates.class)
 @ConditionalOnWebApplication
-@ConditionalOnAvailableEndpoint(
-        endpoint = ConsoleAutoConfiguration.EitherEndpoint.class,
-        exposure = EndpointExposure.WEB)
+@ConditionalOnAvailableEndpoint(endpoint = EitherEndpoint.class, exposure = EndpointExposure.WEB)
 public class ConsoleAutoConfiguration {
-    /** Stands for both endpoints in the condition, because an application may lack the classes of one. */
-    @WebEndpoint(id = ApplicationConsole.ID, defaultAccess = Access.READ_ONLY)
-    interface EitherEndpoint {}
-
     @Bean
     static JoinedElections mandateJoinedElections() {
         return new JoinedElections();

@@ -5,14 +5,26 @@ import io.mandate.election.ElectionMonitor;
 import io.mandate.election.ElectionRuntime;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
  * Collects the elections and workloads that the application joins without an annotation. It is a post-processor, so
  * that it watches the runtime before any bean can use that. Thread-safe.
  */
-final class JoinedElections implements BeanPostProcessor, ElectionMonitor {
+final class JoinedElections implements BeanPostProcessor, ElectionMonitor, InitializingBean, AutoCloseable {
     private final Set<String> names = new ConcurrentSkipListSet<>();
+
+    /** A builder that is given no runtime uses that of the process. */
+    @Override
+    public void afterPropertiesSet() {
+        ElectionRuntime.ofProcess().addMonitor(this);
+    }
+
+    @Override
+    public void close() {
+        ElectionRuntime.ofProcess().removeMonitor(this);
+    }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {

@@ -31,7 +31,7 @@ class ReactiveEndpoint {
     }
 
     @ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
-    public Mono<WebEndpointResponse<byte[]>> part(@Selector String part) {
+    public Mono<WebEndpointResponse<byte[]>> part(@Selector(match = Selector.Match.ALL_REMAINING) String... part) {
         return blocking(exchange -> console.part(exchange, part));
     }
 

@@ -32,7 +32,7 @@ class ServletEndpoint {
     }
 
     @ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
-    public WebEndpointResponse<byte[]> part(@Selector String part) {
+    public WebEndpointResponse<byte[]> part(@Selector(match = Selector.Match.ALL_REMAINING) String... part) {
         return console.part(exchange(), part);
     }
 

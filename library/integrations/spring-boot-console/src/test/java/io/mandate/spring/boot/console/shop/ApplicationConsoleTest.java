@@ -1,4 +1,4 @@
-package io.mandate.spring.boot.console;
+package io.mandate.spring.boot.console.shop;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,23 +38,30 @@ class ApplicationConsoleTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    static class Shop {
+    static class Shop implements AutoCloseable {
+        private final ElectionRuntime otherProcess = ElectionRuntime.create();
+
+        @Override
+        public void close() {
+            otherProcess.close();
+        }
+
         @Bean
         LeaseStore store() {
             return SimulatedStore.inMemory();
         }
 
         @Bean
-        Election joinedByHand(LeaseStore store, ElectionRuntime runtime) {
-            Election joined =
-                    Election.on(store).runtime(runtime).name("by-hand").join();
+        Election joinedByHand(LeaseStore store) {
+            Election joined = Election.on(store).name("by-hand").join();
             joined.schedule(Schedule.fixedDelay(Duration.ofDays(1))).start((term, slot) -> {});
             return joined;
         }
 
         @Bean
         Election ofAnotherApplication(LeaseStore store) {
-            Election other = Election.on(store).name("other").join();
+            Election other =
+                    Election.on(store).runtime(otherProcess).name("other").join();
             other.schedule(Schedule.fixedDelay(Duration.ofDays(1))).name("bill").start((term, slot) -> {});
             return other;
         }
@@ -123,7 +130,7 @@ class ApplicationConsoleTest {
     void isOffUntilItIsExposed(String stack) throws Exception {
         try (ConfigurableApplicationContext context = start(stack, "/actuator/mandateconsole")) {
             assertThat(send(request(""))).startsWith("404");
-            assertThat(context.getBeansOfType(JoinedElections.class)).isEmpty();
+            assertThat(context.containsBean("mandateJoinedElections")).isFalse();
         }
     }
 
@@ -137,6 +144,7 @@ class ApplicationConsoleTest {
             assertThat(send(request(""), "Accept", "text/html", "Sec-Fetch-Site", "cross-site"))
                     .contains("text/html", "default-src 'self'", "src='./mandateconsole/main.js'");
             assertThat(send(request("/main.js"))).startsWith("200").contains("text/javascript");
+            assertThat(send(request("/" + JOBS))).startsWith("303").contains("[../mandateconsole]");
             assertThat(send(request("/ConsoleFiles.class"))).startsWith("404");
             assertThat(awaitJob()).doesNotContain("may_steer", "'other'");
             eventually(
