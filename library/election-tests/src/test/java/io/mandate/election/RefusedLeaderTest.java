@@ -199,4 +199,14 @@ class RefusedLeaderTest {
         assertThat(runs.get(runs.size() - 1).run().failure()).endsWith("another leader has begun");
         assertThat(runs.get(runs.size() - 2).run().failure()).contains("mandate move");
     }
+
+    @Test
+    void aLockIsAdvisedToMoveOnlyWhileItIsHeld() {
+        DistributedLock lock = fleet.on(fleet.store, "a").lock();
+        Term term = fleet.soon(lock.acquireAsync()).term();
+
+        assertThat(StaleTokenException.of("invoices", term, FAR)).hasMessageContaining("mandate move");
+        assertThat(term.remaining()).isZero();
+        assertThat(StaleTokenException.of("invoices", term, FAR)).hasMessageEndingWith("stop this work");
+    }
 }
