@@ -85,7 +85,8 @@ final class ConnectionsBesidePool implements Connections {
             scarceUntilNanos = System.nanoTime() + SCARCE_NANOS;
             Connection borrowed = pool.take();
             nextLoginNanos = System.nanoTime() + LOGIN_PAUSE_NANOS;
-            if (!warned.getAndSet(true)) {
+            // A pool waits until an outage is over, and the next login beside it then succeeds too.
+            if (!SqlFailures.isOutage(refused) && !warned.getAndSet(true)) {
                 warn("a login beside the pool has failed: " + refused.getMessage());
             }
             return borrowed;

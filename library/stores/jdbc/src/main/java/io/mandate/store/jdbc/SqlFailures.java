@@ -45,6 +45,12 @@ final class SqlFailures {
     /** A server of MySQL that is read-only (3). A node of Galera that has left its cluster. */
     private static final Set<Integer> UNSOUND_CODES = Set.of(1290, 1792, 1836, 1047);
 
+    /**
+     * No connection, unless it was rejected (08004, or 08P01 from PgBouncer); PostgreSQL while it starts, shuts down or
+     * keeps a database closed.
+     */
+    private static final Pattern OUTAGES = Pattern.compile("08(?!004|P01).*|57P.*|55000");
+
     private SqlFailures() {}
 
     /** Whether another request may use the connection, and would not fare better on a new one. */
@@ -83,6 +89,14 @@ final class SqlFailures {
     /** Whether a login has failed in the network, and was not refused by a server. */
     static boolean isUnreachable(SQLException failure) {
         return failure.getCause() instanceof IOException;
+    }
+
+    /** Whether a login has failed as anybody's would have at that moment. A pool may have wrapped the failure. */
+    static boolean isOutage(Throwable thrown) {
+        return thrown instanceof IOException
+                || (thrown instanceof SQLException failure
+                        && OUTAGES.matcher(state(failure)).matches())
+                || (thrown.getCause() != null && isOutage(thrown.getCause()));
     }
 
     static boolean isDuplicate(SQLException failure) {
