@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /** Makes sure that an adapter keeps the contract of {@link CasStore}: what it throws fails the stage. Thread-safe. */
 final class CheckedCasStore implements CasStore {
@@ -68,6 +69,11 @@ final class CheckedCasStore implements CasStore {
     @Override
     public Watch watch(String name, Runnable changed) {
         return adapter.watch(name, changed);
+    }
+
+    @Override
+    public Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
+        return adapter.watch(name, changed, urgent);
     }
 
     @Override

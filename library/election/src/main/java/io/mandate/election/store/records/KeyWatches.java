@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record is polled often after it has changed, and then less and less, down to once for each renewal of the
  * observed lease. If the store itself watches, only leases are polled.
+ *
+ * <p>A watch is urgent for the store unless this client leads, or waits behind another that waits.
  */
 final class KeyWatches implements Keys.Listener {
     /** The longest pause: a resignation is not noticed later, however long leases last. */
@@ -52,6 +55,7 @@ final class KeyWatches implements Keys.Listener {
         final String prefix;
         final Runnable changed;
         List<Entry> last = List.of();
+        boolean urgent = true;
 
         KeyWatch(String prefix, Runnable changed) {
             this.prefix = prefix;
@@ -80,6 +84,22 @@ final class KeyWatches implements Keys.Listener {
             return null;
         }
 
+        void see(KeysRecord found) {
+            last = livingEntries(found, prefix);
+            urgent = last.isEmpty() || !(leases.isHeldHere(last.get(0).leaseId()) || isOfKeyThatWaits(found));
+        }
+
+        /**
+         * Whether a key with a lease is watched that is not the first of its queue: two must leave before this client.
+         */
+        private boolean isOfKeyThatWaits(KeysRecord found) {
+            Entry entry = last.get(0);
+            return entry.leaseId() != 0
+                    && firstOfQueue(found, entry)
+                            .filter(first -> !first.equals(entry))
+                            .isPresent();
+        }
+
         /** Whether only this client's own key is watched: others hardly ever change it. */
         boolean isOfOwnKey() {
             return !prefix.endsWith("/")
@@ -92,6 +112,9 @@ final class KeyWatches implements Keys.Listener {
         final String name;
         final Set<KeyWatch> watches = new LinkedHashSet<>();
         final Watch ofStore;
+        /** Read by the threads of the store. */
+        volatile boolean urgent = true;
+
         Moment changed = loop.now();
         /** Null while a look is under way. */
         @Nullable
@@ -99,7 +122,11 @@ final class KeyWatches implements Keys.Listener {
 
         WatchedRecord(String name) {
             this.name = name;
-            this.ofStore = records.watch(name, () -> keys.find(name));
+            this.ofStore = records.watch(name, () -> keys.find(name), () -> urgent);
+        }
+
+        void noteUrgency() {
+            urgent = watches.stream().anyMatch(watch -> watch.urgent);
         }
 
         List<Entry> observed() {
@@ -135,13 +162,15 @@ final class KeyWatches implements Keys.Listener {
     Watch watch(String prefix, Runnable changed) {
         KeyWatch watch = new KeyWatch(prefix, changed);
         WatchedRecord record = watched.computeIfAbsent(KeysRecord.nameFor(prefix), WatchedRecord::new);
-        keys.lastKnown(record.name).ifPresent(found -> watch.last = livingEntries(found, prefix));
+        keys.lastKnown(record.name).ifPresent(watch::see);
         record.watches.add(watch);
+        record.noteUrgency();
         record.due = loop.now();
         plan();
         loop.execute(changed);
         return () -> loop.execute(() -> {
             record.watches.remove(watch);
+            record.noteUrgency();
             if (record.watches.isEmpty() && watched.remove(record.name, record)) {
                 record.ofStore.close();
             }
@@ -154,6 +183,13 @@ final class KeyWatches implements Keys.Listener {
                 .toList();
     }
 
+    private Optional<Entry> firstOfQueue(KeysRecord found, Entry queued) {
+        String directory = queued.key().substring(0, queued.key().lastIndexOf('/') + 1);
+        return livingEntries(found, directory).stream()
+                .filter(entry -> entry.leaseId() != 0)
+                .findFirst();
+    }
+
     @Override
     public void found(String name, KeysRecord found) {
         WatchedRecord record = watched.get(name);
@@ -161,13 +197,14 @@ final class KeyWatches implements Keys.Listener {
             return;
         }
         for (KeyWatch watch : List.copyOf(record.watches)) {
-            List<Entry> now = livingEntries(found, watch.prefix);
-            if (!now.equals(watch.last)) {
-                watch.last = now;
+            List<Entry> before = watch.last;
+            watch.see(found);
+            if (!watch.last.equals(before)) {
                 pollSoon(record);
                 watch.changed.run();
             }
         }
+        record.noteUrgency();
     }
 
     /** More changes are likely to follow. */
@@ -258,11 +295,8 @@ final class KeyWatches implements Keys.Listener {
                         && leases.untilOverNanos(lease.leaseId()).orElse(0) < lease.ttlMillis() * NANOS_PER_MILLI)
                 .isPresent();
         if (isLate) {
-            String directory = observed.key().substring(0, observed.key().lastIndexOf('/') + 1);
-            keys.lastKnown(record.name).stream()
-                    .flatMap(found -> livingEntries(found, directory).stream())
-                    .filter(entry -> entry.leaseId() != 0)
-                    .findFirst()
+            keys.lastKnown(record.name)
+                    .flatMap(found -> firstOfQueue(found, observed))
                     .ifPresent(leader -> leases.hasEnded(leader.leaseId()));
         }
     }

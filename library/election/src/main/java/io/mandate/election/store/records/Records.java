@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -219,8 +220,8 @@ final class Records {
     }
 
     /** As {@link CasStore#watch}, but calls on the loop. */
-    Watch watch(String name, Runnable changed) {
-        return store.watch(name, () -> loop.execute(changed));
+    Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
+        return store.watch(name, () -> loop.execute(changed), urgent);
     }
 
     /** An adapter bounds its requests itself. The limit here is for one that does not. */

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The records of a store in its table. Thread-safe. */
@@ -68,8 +69,8 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         this.direct = direct;
         this.table = new CheckedTable(options, ofPool, hears != Hears.NOWHERE, System::nanoTime);
         // A database whose failovers could lose commits unnoticed is refused when it is known: by each request.
-        this.guarantees =
-                CasGuarantees.of("database table " + options.table(), true).withRecordBytesMax(RECORD_BYTES_MAX);
+        this.guarantees = CasGuarantees.of("database table " + options.table(), true)
+                .withRecordBytesMax(RECORD_BYTES_MAX);
         this.requests =
                 new Requests(connections, guarantees.store(), options.timeout().toMillis());
         this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
@@ -179,7 +180,12 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
 
     @Override
     public Watch watch(String name, Runnable changed) {
-        Watch watch = watches.add(name, changed);
+        return watch(name, changed, () -> true);
+    }
+
+    @Override
+    public Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
+        Watch watch = watches.add(name, changed, urgent);
         if (notifications != null && notifications.hears()) {
             changed.run();
         }

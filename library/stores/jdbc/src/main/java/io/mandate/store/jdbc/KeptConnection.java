@@ -154,7 +154,7 @@ final class KeptConnection implements LeaseBinding {
                     listener.opened(name);
                 }
                 for (int i = 0; i < WAITS_PER_TEST && !isClosed(); i++) {
-                    PostgresDriver.awaitNotifications(connection, WAIT_MILLIS);
+                    new PostgresDriver.Inbox(connection).await(WAIT_MILLIS);
                     if (!stillSeen.getNow(true)) {
                         throw new SQLException("the store's other connections have moved to another server");
                     }

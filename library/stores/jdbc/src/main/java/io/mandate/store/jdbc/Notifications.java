@@ -211,7 +211,7 @@ final class Notifications implements Listening {
                 }
                 long testNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMillis);
                 while (isWanted() && testNanos - System.nanoTime() > 0) {
-                    watches.changed(PostgresDriver.awaitNotifications(connection, WAIT_MILLIS)::contains);
+                    watches.changed(new PostgresDriver.Inbox(connection).await(WAIT_MILLIS)::contains);
                 }
             }
             Queries.execute(connection, "UNLISTEN " + CHANNEL);

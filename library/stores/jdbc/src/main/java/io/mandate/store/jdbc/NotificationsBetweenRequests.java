@@ -27,16 +27,27 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A poll takes whichever connection is free, and makes it listen if it does not. Each connection has all
  * notifications since then, so none is missed.
+ *
+ * <p>Getting a worker and a connection costs more CPU time than the poll. So an idle store keeps both from one poll to
+ * the next, in a pause that any request ends: {@link Requests#restUntil}. Only such a pause is longer when no watch is
+ * urgent, so a process that begins to wait for a lock does not sleep through its release.
  */
 final class NotificationsBetweenRequests implements Listening {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationsBetweenRequests.class);
 
     /** What a hand-over may take longer than with a connection that only listens. Each poll costs CPU time. */
     private static final long PAUSE_MILLIS_MAX = 50;
+    /** The pause of an idle store that has no urgent watch. */
+    private static final long IDLE_PAUSE_MILLIS = 300;
+    /** All watches count as urgent for so long after a change, because a queue that moves can move twice at once. */
+    private static final long URGENT_MILLIS = 10_000;
     /** The pause before a poll, as a part of the time since a watch began or was told of a change. */
     private static final int POLLS_SINCE_CHANGE = 8;
     /** The server may have disappeared without a reset. Requests find that out, unless there are none for so long. */
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    /** The longest use of a connection for polls. Old and spare connections are closed only between two uses. */
+    private static final long STAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
     /** One failure is the end of a connection, and the next one listens again. */
@@ -51,6 +62,7 @@ final class NotificationsBetweenRequests implements Listening {
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private final AtomicBoolean begun = new AtomicBoolean();
     private volatile long changedNanos;
+    private volatile long polledNanos;
     private volatile long askedNanos = System.nanoTime();
     private volatile boolean hears;
     private volatile boolean closed;
@@ -88,19 +100,24 @@ final class NotificationsBetweenRequests implements Listening {
         askedNanos = System.nanoTime();
     }
 
-    private void pollAfter(long millis, int failures) {
+    private void pollAfter(long nanos, int failures) {
         if (!closed) {
-            CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(() -> requests.askInBackground(timeout.present(), this::poll)
-                            .whenComplete((heard, failure) -> polled(failure == null && heard, failure, failures)));
+            CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(() -> askForPolls(failures));
         }
+    }
+
+    private void askForPolls(int failures) {
+        Duration limit = timeout.present();
+        long endNanos = System.nanoTime() + Math.min(STAY_NANOS_MAX, limit.toNanos() / 2);
+        requests.askInBackground(limit, connection -> pollUntil(connection, endNanos))
+                .whenComplete((heard, failure) -> polled(failure == null && heard, failure, failures));
     }
 
     private void polled(boolean heard, @Nullable Throwable failure, int failuresBefore) {
         hears = heard;
         if (heard) {
-            long quietMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - changedNanos);
-            pollAfter(Math.min(PAUSE_MILLIS_MAX, 1 + quietMillis / POLLS_SINCE_CHANGE), 0);
+            pollAfter(nextPollNanos(true) - System.nanoTime(), 0);
             return;
         }
         // A watch that begins now is not called back, so the next poll must listen anew and tell all.
@@ -113,11 +130,11 @@ final class NotificationsBetweenRequests implements Listening {
                             ? "the store has no connection of its own"
                             : LogText.escaped(Causes.unwrap(failure).getMessage()));
         }
-        pollAfter(RETRIES.bound(failures).toMillis(), failures);
+        pollAfter(RETRIES.bound(failures).toNanos(), failures);
     }
 
-    /** Returns whether the connection listens. */
-    private boolean poll(Connection connection) throws SQLException {
+    /** Polls once, and again while the store is idle. Returns whether the connection listens. */
+    private boolean pollUntil(Connection connection, long endNanos) throws SQLException {
         if (!listening.contains(connection)) {
             if (!connections.isOwn(connection) || !suits(connection)) {
                 return false;
@@ -130,10 +147,32 @@ final class NotificationsBetweenRequests implements Listening {
         } else if (System.nanoTime() - askedNanos > SILENCE_NANOS_MAX) {
             listen(connection);
         }
-        if (watches.changed(PostgresDriver.awaitNotifications(connection, 1)::contains)) {
-            changedNanos = System.nanoTime();
-        }
+        PostgresDriver.Inbox inbox = new PostgresDriver.Inbox(connection);
+        long nextNanos;
+        do {
+            poll(inbox);
+            nextNanos = nextPollNanos(watches.hasUrgentOne());
+        } while (requests.restUntil(nextNanos - endNanos < 0 ? nextNanos : endNanos) && nextNanos - endNanos < 0);
         return true;
+    }
+
+    private void poll(PostgresDriver.Inbox inbox) throws SQLException {
+        Set<String> records = inbox.await(1);
+        polledNanos = System.nanoTime();
+        if (!records.isEmpty() && watches.changed(records::contains)) {
+            changedNanos = polledNanos;
+        }
+    }
+
+    private long nextPollNanos(boolean urgent) {
+        long quietMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, polledNanos - changedNanos));
+        return polledNanos + TimeUnit.MILLISECONDS.toNanos(pauseMillis(quietMillis, urgent));
+    }
+
+    static long pauseMillis(long quietMillis, boolean urgent) {
+        return urgent || quietMillis < URGENT_MILLIS
+                ? Math.min(PAUSE_MILLIS_MAX, 1 + quietMillis / POLLS_SINCE_CHANGE)
+                : IDLE_PAUSE_MILLIS;
     }
 
     private void listen(Connection connection) throws SQLException {

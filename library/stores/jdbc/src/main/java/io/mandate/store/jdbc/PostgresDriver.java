@@ -12,31 +12,46 @@ import java.util.Set;
 final class PostgresDriver {
     private PostgresDriver() {}
 
-    /**
-     * The payloads of the notifications of other sessions that arrive within a time. Fails at once when the connection
-     * is closed.
-     */
-    static Set<String> awaitNotifications(Connection connection, int millis) throws SQLException {
-        try {
-            Class<?> driver = type(connection, "PGConnection");
-            Object[] heard = (Object[])
-                    driver.getMethod("getNotifications", int.class).invoke(connection.unwrap(driver), millis);
-            Set<String> payloads = new HashSet<>();
-            if (heard == null || heard.length == 0) {
-                return payloads;
+    /** The notifications of one connection. Finding the driver's method costs more than a poll, so it is done once. */
+    static final class Inbox {
+        private final Connection connection;
+        private final Class<?> driver;
+        private final Object unwrapped;
+        private final Method notifications;
+
+        Inbox(Connection connection) throws SQLException {
+            try {
+                this.connection = connection;
+                this.driver = type(connection, "PGConnection");
+                this.unwrapped = connection.unwrap(driver);
+                this.notifications = driver.getMethod("getNotifications", int.class);
+            } catch (ReflectiveOperationException failure) {
+                throw failed("notifications", failure);
             }
+        }
+
+        /** The payloads of other sessions that arrive within a time. Fails at once when the connection is closed. */
+        Set<String> await(int millis) throws SQLException {
+            try {
+                Object[] heard = (Object[]) notifications.invoke(unwrapped, millis);
+                return heard == null || heard.length == 0 ? Set.of() : payloadsOfOthers(heard);
+            } catch (ReflectiveOperationException failure) {
+                throw failed("notifications", failure);
+            }
+        }
+
+        private Set<String> payloadsOfOthers(Object[] heard) throws ReflectiveOperationException {
             Class<?> type = type(connection, "PGNotification");
             Method payload = type.getMethod("getParameter");
             Method sender = type.getMethod("getPID");
-            Object self = driver.getMethod("getBackendPID").invoke(connection.unwrap(driver));
+            Object self = driver.getMethod("getBackendPID").invoke(unwrapped);
+            Set<String> payloads = new HashSet<>();
             for (Object notification : heard) {
                 if (!self.equals(sender.invoke(notification))) {
                     payloads.add((String) payload.invoke(notification));
                 }
             }
             return payloads;
-        } catch (ReflectiveOperationException failure) {
-            throw failed("notifications", failure);
         }
     }
 

@@ -4,6 +4,7 @@ import io.mandate.election.store.Watch;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Who wants to know of changes, and of which record. Thread-safe. */
@@ -11,10 +12,12 @@ final class RecordWatches {
     private final class RecordWatch implements Watch {
         private final String record;
         private final Runnable changed;
+        private final BooleanSupplier urgent;
 
-        RecordWatch(String record, Runnable changed) {
+        RecordWatch(String record, Runnable changed, BooleanSupplier urgent) {
             this.record = record;
             this.changed = changed;
+            this.urgent = urgent;
         }
 
         @Override
@@ -26,10 +29,19 @@ final class RecordWatches {
     /** Compared by identity. */
     private final Set<RecordWatch> all = ConcurrentHashMap.newKeySet();
 
-    Watch add(String record, Runnable changed) {
-        RecordWatch watch = new RecordWatch(record, changed);
+    Watch add(String record, Runnable changed, BooleanSupplier urgent) {
+        RecordWatch watch = new RecordWatch(record, changed, urgent);
         all.add(watch);
         return watch;
+    }
+
+    boolean hasUrgentOne() {
+        for (RecordWatch watch : all) {
+            if (watch.urgent.getAsBoolean()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Calls back for the records that may have changed, and returns whether any of them is watched. */

@@ -126,6 +126,36 @@ final class Requests {
         return enqueue(asked, WAITING_MAX);
     }
 
+    /**
+     * Lets the background task pause on its connection while the store is idle. Returns false as soon as there is other
+     * work, and the task must then return at once.
+     */
+    synchronized boolean restUntil(long endNanos) {
+        Workers.Worker worker = workers.sole();
+        if (worker == null) {
+            return false;
+        }
+        worker.rest();
+        boolean rested = staysIdleUntil(endNanos);
+        worker.resume(rested ? Workers.Task.KEYS : Workers.Task.GIVE_BACK, System.nanoTime());
+        return rested;
+    }
+
+    private synchronized boolean staysIdleUntil(long endNanos) {
+        try {
+            while (!closed && leases.isEmpty() && others.isEmpty() && workers.sole() != null) {
+                long leftNanos = endNanos - System.nanoTime();
+                if (leftNanos <= 0) {
+                    return true;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
     private synchronized <A> CompletableFuture<A> enqueue(Asked<A> asked, int waitingMax) {
         if (closed) {
             return CompletableFuture.failedFuture(closed());
@@ -137,6 +167,7 @@ final class Requests {
         testSeconds = asked.limitMillis > timeoutMillis ? Math.max(1, (int) (asked.limitMillis / 1_000)) : 1;
         asked.queue.add(asked);
         unanswered.add(asked);
+        notifyAll();
         startWorkers();
         return asked.answer.orTimeout(asked.limitMillis, TimeUnit.MILLISECONDS).handle((value, failure) -> {
             forget(asked);
@@ -173,7 +204,7 @@ final class Requests {
         }
         long now = System.nanoTime();
         int servable = leases.size() + Math.min(others.size(), roomForKeys(now));
-        int missing = servable - workers.count(Workers.Task.CONNECT, now);
+        int missing = servable - workers.count(Workers.Task.CONNECT, now) - workers.count(Workers.Task.REST, now);
         int waiting = leases.size() + others.size() - (others.contains(background) ? 1 : 0);
         boolean borrowed = connections.isBorrowed();
         if (connectionIsFree && servable > 0) {
@@ -330,6 +361,7 @@ final class Requests {
         List<Asked<?>> failing;
         synchronized (this) {
             closed = true;
+            notifyAll();
             failing = new ArrayList<>(unanswered);
             if (workers.isEmpty()) {
                 threads.shutdown();

@@ -2,6 +2,7 @@ package io.mandate.store.jdbc;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when another thread may call the driver. Not thread-safe.
@@ -19,6 +20,8 @@ final class Workers {
         CONNECT,
         LEASES,
         KEYS,
+        /** Holds a connection that nobody needs, until a request comes. */
+        REST,
         GIVE_BACK
     }
 
@@ -26,17 +29,28 @@ final class Workers {
     static final class Worker {
         private final long startNanos;
         private Task task = Task.CONNECT;
+        private long busySinceNanos;
         private long deadlineNanos;
         private boolean unansweredSinceStart = true;
 
         private Worker(long startNanos, long deadlineNanos) {
             this.startNanos = startNanos;
+            this.busySinceNanos = startNanos;
             this.deadlineNanos = deadlineNanos;
         }
 
         void begin(Task next, long untilNanos) {
             task = next;
             deadlineNanos = untilNanos;
+        }
+
+        void rest() {
+            task = Task.REST;
+        }
+
+        void resume(Task next, long nowNanos) {
+            task = next;
+            busySinceNanos = nowNanos;
         }
 
         boolean isOverdue(long nowNanos) {
@@ -69,7 +83,10 @@ final class Workers {
 
     /** Whether a worker that is not overdue has been at work for so long. */
     boolean hasSlowOne(long nanos, long nowNanos) {
-        return all.stream().anyMatch(worker -> !worker.isOverdue(nowNanos) && nowNanos - worker.startNanos >= nanos);
+        return all.stream()
+                .anyMatch(worker -> worker.task != Task.REST
+                        && !worker.isOverdue(nowNanos)
+                        && nowNanos - worker.busySinceNanos >= nanos);
     }
 
     boolean mayStart(long nowNanos) {
@@ -99,6 +116,12 @@ final class Workers {
 
     void end(Worker worker) {
         all.remove(worker);
+    }
+
+    /** Null unless there is exactly one. */
+    @Nullable
+    Worker sole() {
+        return all.size() == 1 ? all.get(0) : null;
     }
 
     boolean isEmpty() {

@@ -84,7 +84,7 @@ class KeptConnectionTest implements CasStore.ConnectionListener {
             String name = events.take();
             try (Connection later = DriverManager.getConnection(url)) {
                 Queries.execute(later, "SET idle_session_timeout = '2500ms'");
-                assertThatThrownBy(() -> PostgresDriver.awaitNotifications(later, 60_000))
+                assertThatThrownBy(() -> new PostgresDriver.Inbox(later).await(60_000))
                         .isInstanceOf(SQLException.class);
             }
 
