@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     static final int RECORD_BYTES_MAX = 250_000;
 
+    /** A renewal then has a third of a second, which is enough for a commit and a short pause of the JVM. */
+    private static final long TTL_MILLIS_MIN = 500;
+
     /** Where a store hears of changes. */
     enum Hears {
         NOWHERE,
@@ -70,7 +73,8 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         this.table = new CheckedTable(options, ofPool, hears != Hears.NOWHERE, System::nanoTime);
         // A database whose failovers could lose commits unnoticed is refused when it is known: by each request.
         this.guarantees = CasGuarantees.of("database table " + options.table(), true)
-                .withRecordBytesMax(RECORD_BYTES_MAX);
+                .withRecordBytesMax(RECORD_BYTES_MAX)
+                .withTtlMillisMin(TTL_MILLIS_MIN);
         this.requests =
                 new Requests(connections, guarantees.store(), options.timeout().toMillis());
         this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());

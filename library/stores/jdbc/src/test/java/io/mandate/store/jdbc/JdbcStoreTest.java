@@ -59,6 +59,14 @@ class JdbcStoreTest {
     }
 
     @Test
+    void theShortestTtlIsHalfASecond() throws Exception {
+        try (LeaseStore store = JdbcStore.on(database, OPTIONS)) {
+            assertThat(Answers.get(store.grant(500)).ttlMillis()).isEqualTo(500);
+            assertThat(store.guarantees().ttlMillisMin()).isEqualTo(500);
+        }
+    }
+
+    @Test
     void anElectionNeedsADataSourceAndNothingElse() throws Exception {
         try (LeaseStore store = JdbcStore.on(database);
                 Election election =
