@@ -7,6 +7,7 @@ import io.mandate.bench.SideBySide;
 import io.mandate.bench.footprint.Footprint;
 import io.mandate.bench.guards.EnforcementCost;
 import io.mandate.bench.guards.FirstGuardedWrite;
+import io.mandate.bench.guards.ShortTtlCost;
 import io.mandate.bench.guards.WriteCost;
 import io.mandate.bench.page.Findings;
 import io.mandate.fixtures.ExternalTool;
@@ -100,7 +101,8 @@ final class PagePart {
             case "zookeeper" -> leaderless(StoreKind.ZOOKEEPER, Library.CURATOR);
             case "kubernetes" -> leaderless(StoreKind.KUBERNETES, Library.FABRIC8);
             case "etcd" -> leaderless(StoreKind.ETCD, Library.JETCD);
-            case "first-write" -> FirstGuardedWrite.measure(findings, smoke ? 1 : 10, directory);
+            case "first-write" -> FirstGuardedWrite.measure(findings, smoke ? 1 : 10, ShedLockWriter.class, directory);
+            case "short-ttl" -> ShortTtlCost.measure(findings, Duration.ofSeconds(smoke ? 4 : 60), directory);
             case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 40, directory);
             case "enforcement" -> EnforcementCost.measure(findings, smoke ? 10 : 500, directory);
             case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);

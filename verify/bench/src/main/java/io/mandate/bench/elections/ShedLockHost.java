@@ -17,8 +17,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * ShedLock has no queue: a scheduled method tries the lock, and skips its run without it. So each candidate tries every
- * second. The holder extends the lock when half its time is over, as ShedLock's {@code KeepAliveLockProvider} does for
- * locks of 30 s and more.
+ * second by default. The holder extends the lock when half its time is over, as ShedLock's
+ * {@code KeepAliveLockProvider} does for locks of 30 s and more.
  */
 final class ShedLockHost implements Host {
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -30,14 +30,21 @@ final class ShedLockHost implements Host {
     private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(THREADS);
     private final LockProvider locks;
     private final Duration ttl;
+    private final Duration period;
 
     ShedLockHost(String address, Duration ttl) {
+        this(address, ttl, PERIOD);
+    }
+
+    ShedLockHost(String address, Duration ttl, Duration period) {
+        this.period = period;
         this.ttl = ttl;
         pool.setJdbcUrl(address);
         pool.setMaximumPoolSize(THREADS);
         pool.setMinimumIdle(1);
         JdbcTemplate database = new JdbcTemplate(pool);
-        database.execute(TABLE);
+        // Hosts that start together must not race for the table.
+        database.execute("SELECT pg_advisory_xact_lock(0); " + TABLE);
         locks = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
                 .withJdbcTemplate(database)
                 .usingDbTime()
@@ -56,7 +63,7 @@ final class ShedLockHost implements Host {
         ScheduledMethod(String election, Runnable leads) {
             this.election = election;
             this.leads = leads;
-            long periodMillis = PERIOD.toMillis();
+            long periodMillis = period.toMillis();
             this.schedule = scheduler.scheduleWithFixedDelay(
                     this::run, ThreadLocalRandom.current().nextLong(periodMillis), periodMillis, TimeUnit.MILLISECONDS);
         }

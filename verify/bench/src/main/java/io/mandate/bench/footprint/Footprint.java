@@ -70,7 +70,7 @@ public final class Footprint {
         Path log = directory.resolve("postgres.log");
         try (EmbeddedPostgres postgres = Postgres.start(builder -> builder.setServerConfig("log_statement", "all")
                         .setServerConfig("log_line_prefix", "%d:")
-                        .setServerConfig("max_connections", "200")
+                        .setServerConfig("max_connections", "600")
                         .setOutputRedirector(ProcessBuilder.Redirect.appendTo(log.toFile())));
                 Connection connection = postgres.getPostgresDatabase().getConnection();
                 Statement server = connection.createStatement()) {
@@ -82,6 +82,7 @@ public final class Footprint {
             } finally {
                 sides.forEach(side -> side.instances.forEach(CandidateProcess::close));
             }
+            footprint.timeHandOvers(postgres);
         }
     }
 
@@ -119,24 +120,39 @@ public final class Footprint {
         }
         for (int i = 0; i < INSTANCES; i++) {
             for (Side side : sides) {
-                side.instances.add(CandidateProcess.start(
-                        side.name + i,
-                        List.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
-                                "-Xmx128m",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
-                                "-Dlogback.configurationFile=bench-logback.xml",
-                                "-Dorg.springframework.boot.logging.LoggingSystem=none",
-                                "-cp",
-                                side.classPath,
-                                Instance.class.getName(),
-                                side.name,
-                                postgres.getJdbcUrl("postgres", side.name) + "&ApplicationName=" + side.name + i)));
+                String url = postgres.getJdbcUrl("postgres", side.name) + "&ApplicationName=" + side.name + i;
+                side.instances.add(start(side.name + i, side, Instance.class, side.name, url));
             }
             for (Side side : sides) {
                 ask(side.instances.get(i), "pool");
+            }
+        }
+    }
+
+    private static CandidateProcess start(String name, Side side, Class<?> main, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Dlogback.configurationFile=bench-logback.xml",
+                "-Dorg.springframework.boot.logging.LoggingSystem=none",
+                "-cp",
+                side.classPath,
+                main.getName()));
+        command.addAll(List.of(arguments));
+        return CandidateProcess.start(name, command);
+    }
+
+    /** ShedLock, the first side, has no queue. */
+    private void timeHandOvers(EmbeddedPostgres postgres) throws InterruptedException {
+        for (Side side : sides.subList(1, sides.size())) {
+            try (CandidateProcess queues =
+                    start(side.name, side, HandOvers.class, postgres.getJdbcUrl("postgres", side.name))) {
+                queues.await(0, "done"::equals);
+                for (String kind : HandOvers.KINDS) {
+                    queues.output(kind).forEach(millis -> findings.add(side.name, kind, Double.parseDouble(millis)));
+                }
             }
         }
     }
@@ -162,7 +178,10 @@ public final class Footprint {
         double[] idle = rates(before, seconds);
         for (Side side : sides) {
             for (CandidateProcess instance : side.instances) {
-                findings.add(side.name, "cpu", (ask(instance, "cpu") - cpuMillis.getOrDefault(instance, 0)) / seconds);
+                findings.add(
+                        side.name,
+                        "cpu " + side.instances.indexOf(instance),
+                        (ask(instance, "cpu") - cpuMillis.getOrDefault(instance, 0)) / seconds);
                 findings.add(side.name, "threads", ask(instance, "threads"));
                 findings.add(side.name, "timers", ask(instance, "timers"));
             }

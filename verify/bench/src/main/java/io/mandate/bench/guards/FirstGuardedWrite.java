@@ -2,12 +2,17 @@ package io.mandate.bench.guards;
 
 import io.mandate.bench.page.Ending;
 import io.mandate.bench.page.Findings;
+import io.mandate.bench.page.TakeOver;
 import io.mandate.demo.CandidateProcess;
 import io.mandate.fixtures.DurablePostgres;
+import io.mandate.fixtures.MySqlProcess;
 import io.mandate.verify.process.Pause;
+import io.mandate.verify.process.ReleasedBuild;
+import java.io.File;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,37 +22,53 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time to a successor's first guarded write on PostgreSQL, after its leader was killed or frozen inside a guarded
- * transaction. Elections run side by side, so that the waits for their TTLs overlap. In each round every election gets
- * a new successor and loses its leader; no JVM starts between the faults and the writes.
+ * The time to a successor's first guarded write, after its leader was killed or frozen inside a guarded transaction.
+ * The elections of a setting run side by side, so that the waits for their TTLs overlap. In each round every election
+ * gets a new successor and loses its leader; no JVM starts between the faults and the writes.
  */
 public final class FirstGuardedWrite {
-    private static final int ELECTIONS = 8;
-    private static final int STARTING_MAX = 3;
+    private static final int ELECTIONS = 4;
+    private static final int STARTING_MAX = 2;
 
-    private final String address;
+    private final String postgres;
+    private final String mySql;
+    private final Class<?> onShedLock;
+    private final ReleasedBuild release =
+            ReleasedBuild.all().get(ReleasedBuild.all().size() - 1);
     private final Findings findings;
 
-    private FirstGuardedWrite(String address, Findings findings) {
-        this.address = address;
+    private FirstGuardedWrite(String postgres, String mySql, Class<?> onShedLock, Findings findings) {
+        this.postgres = postgres;
+        this.mySql = mySql;
+        this.onShedLock = onShedLock;
         this.findings = findings;
     }
 
-    /** Each round gives two samples of a kill and of a freeze, both with and without early take-over. */
-    public static void measure(Findings findings, int rounds, Path directory) throws Exception {
+    /**
+     * Each round gives two samples of a kill and of a freeze. The settings that are only there for comparison get a
+     * third of the rounds.
+     *
+     * @param onShedLock takes the place of {@link StuckWriter} for ShedLock
+     */
+    public static void measure(Findings findings, int rounds, Class<?> onShedLock, Path directory) throws Exception {
         try (DurablePostgres postgres = new DurablePostgres(directory)) {
-            try (Connection connection = DriverManager.getConnection(postgres.address());
-                    Statement statement = connection.createStatement()) {
-                statement.execute("CREATE TABLE counter (name text PRIMARY KEY, writes bigint)");
-            }
-            new FirstGuardedWrite(postgres.address(), findings).measure(rounds);
+            new FirstGuardedWrite(postgres.address(), MySqlProcess.startMySql(), onShedLock, findings).measure(rounds);
         }
     }
 
     private void measure(int rounds) throws Exception {
+        findings.fact("release", release.name());
+        for (TakeOver setting : TakeOver.values()) {
+            boolean isShort = setting == TakeOver.SHORT || setting == TakeOver.SHORT_ON_MYSQL;
+            measure(setting, isShort ? rounds : Math.max(1, rounds / 3));
+        }
+    }
+
+    private void measure(TakeOver setting, int rounds) throws Exception {
         List<Succession> all = new ArrayList<>();
         for (int i = 0; i < ELECTIONS; i++) {
-            all.add(new Succession("bench-" + i, i % 2 == 0 ? Ending.KILL : Ending.HOST_LOST, i % 4 >= 2));
+            all.add(new Succession(setting + "-" + i, i % 2 == 0 ? Ending.KILL : Ending.HOST_LOST, setting));
+            all.get(i).createRow();
         }
         try {
             addCandidates(all);
@@ -56,11 +77,11 @@ public final class FirstGuardedWrite {
                     await(election.candidates.get(0), "inside");
                 }
                 addCandidates(all);
-                pause(4_000, 5_000);
+                pause(3_000, 4_000);
                 // The order and the pauses are random, so the faults come at any phase of the renewals.
                 Collections.shuffle(all);
                 for (Succession election : all) {
-                    pause(500, 1_000);
+                    pause(400, 800);
                     election.fault();
                 }
                 for (Succession election : all) {
@@ -79,8 +100,7 @@ public final class FirstGuardedWrite {
             if (started.size() >= STARTING_MAX) {
                 await(started.get(started.size() - STARTING_MAX), "joined");
             }
-            CandidateProcess candidate = Jvm.start(
-                    Jvm.CLASS_PATH, StuckWriter.class, address, election.name, election.isEarly ? "150" : "0");
+            CandidateProcess candidate = election.start();
             started.add(candidate);
             election.candidates.add(candidate);
         }
@@ -103,17 +123,42 @@ public final class FirstGuardedWrite {
     private final class Succession {
         private final String name;
         private final Ending ending;
-        private final boolean isEarly;
+        private final TakeOver setting;
 
         /** The leader, and then its successor. */
         private final List<CandidateProcess> candidates = new ArrayList<>();
 
         private long faultNanos;
 
-        Succession(String name, Ending ending, boolean isEarly) {
+        Succession(String name, Ending ending, TakeOver setting) {
             this.name = name;
             this.ending = ending;
-            this.isEarly = isEarly;
+            this.setting = setting;
+        }
+
+        private String address() {
+            return setting == TakeOver.SHORT_ON_MYSQL || setting == TakeOver.RELEASED_ON_MYSQL ? mySql : postgres;
+        }
+
+        void createRow() throws SQLException {
+            try (Connection connection = DriverManager.getConnection(address());
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE TABLE IF NOT EXISTS counter (name varchar(40) PRIMARY KEY, writes bigint)");
+                statement.execute("INSERT INTO counter VALUES ('" + name + "', 0)");
+            }
+        }
+
+        CandidateProcess start() {
+            boolean isReleased = setting == TakeOver.RELEASED || setting == TakeOver.RELEASED_ON_MYSQL;
+            String first =
+                    isReleased ? release.home().resolve("library") + File.separator + "*" + File.pathSeparator : "";
+            return Jvm.start(
+                    first + Jvm.CLASS_PATH,
+                    setting == TakeOver.SHEDLOCK ? onShedLock : StuckWriter.class,
+                    address(),
+                    name,
+                    Long.toString(setting.ttlMillis),
+                    setting == TakeOver.EARLY ? "150" : "0");
         }
 
         void fault() throws Exception {
@@ -124,21 +169,21 @@ public final class FirstGuardedWrite {
         void sample() throws InterruptedException {
             CandidateProcess successor = candidates.get(1);
             // A frozen leader that still blocks its successor by then is killed, and the sample is the bound.
-            long endNanos = faultNanos + 2 * TimeUnit.MILLISECONDS.toNanos(Ending.MILLIS_MAX);
+            long endNanos = faultNanos + TimeUnit.MILLISECONDS.toNanos(TakeOver.MILLIS_MAX);
             while (successor.output("committed").isEmpty() && System.nanoTime() - endNanos < 0) {
                 pause(100, 200);
             }
             candidates.remove(0).close();
-            String subject = (isEarly ? "early take-over, " : "defaults, ") + ending.title;
+            String subject = setting.title(findings) + ", " + ending.title;
             double termMillis = (await(successor, "began") - faultNanos) / 1e6;
             double commitMillis = (await(successor, "committed") - faultNanos) / 1e6;
             if (termMillis < 0) {
-                findings.note(subject + ": a leader was replaced while it lived, and gave no sample.");
+                findings.add(subject, "deposed", termMillis);
                 return;
             }
             System.out.println(name + ", " + subject + ": " + termMillis + " ms, committed after " + commitMillis);
             findings.add(subject, "term", termMillis);
-            findings.add(subject, "commit", commitMillis);
+            findings.add(subject, "commit", Math.min(commitMillis, TakeOver.MILLIS_MAX));
             findings.count(subject, "failed writes", successor.output("failed").size());
         }
     }

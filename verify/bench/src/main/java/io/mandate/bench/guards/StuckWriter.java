@@ -16,7 +16,7 @@ import java.time.Duration;
  * A candidate that commits one guarded write in each term, and then stays inside a second one. It prints each step with
  * {@link System#nanoTime}, which on Linux is the same clock in all processes.
  */
-final class StuckWriter {
+public final class StuckWriter {
     private final String name;
     private final JdbcGuard guard;
 
@@ -26,8 +26,8 @@ final class StuckWriter {
     }
 
     /**
-     * The arguments are the URL of PostgreSQL; the name of the election, the resource and the row; and the grace of
-     * early take-over in milliseconds.
+     * The arguments are the URL of the database; the name of the election, the resource and the row; and the TTL and
+     * the grace of early take-over in milliseconds.
      */
     public static void main(String[] arguments) throws Exception {
         HikariDataSource database = new HikariDataSource();
@@ -39,14 +39,16 @@ final class StuckWriter {
                 LeaseStore store = Stores.open(arguments[0]);
                 Election election = Election.on(store)
                         .name(arguments[1])
-                        .earlyTakeOver(Duration.ofMillis(Long.parseLong(arguments[2])))
+                        .ttl(Duration.ofMillis(Long.parseLong(arguments[2])))
+                        .earlyTakeOver(Duration.ofMillis(Long.parseLong(arguments[3])))
                         .join()) {
             report("joined");
             election.runWhileLeading(new StuckWriter(arguments[1], guard)::lead);
         }
     }
 
-    private static void report(String step) {
+    /** Prints a step with its time. */
+    public static void report(String step) {
         long nanos = System.nanoTime();
         System.out.println(step + " " + nanos);
     }
@@ -60,7 +62,7 @@ final class StuckWriter {
         report("committed");
         System.out.println("began " + beganNanos);
         guard.update(term, connection -> {
-            count(connection);
+            count(connection, name);
             report("inside");
             return term.ended().get();
         });
@@ -68,18 +70,19 @@ final class StuckWriter {
 
     private boolean commits(Term term) {
         try {
-            return guard.update(term, this::count) == 1;
+            return guard.update(term, connection -> count(connection, name)) == 1;
         } catch (GuardException failed) {
             System.err.println(name + ": " + failed.getMessage());
             return false;
         }
     }
 
-    private int count(Connection connection) throws SQLException {
-        try (PreparedStatement upsert = connection.prepareStatement(
-                "INSERT INTO counter VALUES (?, 1) ON CONFLICT (name) DO UPDATE SET writes = counter.writes + 1")) {
-            upsert.setString(1, name);
-            return upsert.executeUpdate();
+    /** Writes the row with this name. */
+    public static int count(Connection connection, String name) throws SQLException {
+        try (PreparedStatement update =
+                connection.prepareStatement("UPDATE counter SET writes = writes + 1 WHERE name = ?")) {
+            update.setString(1, name);
+            return update.executeUpdate();
         }
     }
 }

@@ -36,6 +36,7 @@ final class Page {
             "kubernetes",
             "etcd",
             "first-write",
+            "short-ttl",
             "write-cost",
             "enforcement",
             "footprint",
@@ -116,6 +117,7 @@ final class Page {
         Files.createDirectories(docs.resolve("images"));
         fill("leaderless", this::leaderless, "mandate", "postgresql", "zookeeper", "kubernetes", "etcd");
         fill("first-write", this::firstWrite, "first-write");
+        fill("short-ttl", this::shortTtl, "short-ttl");
         fill("write-cost", this::writeCost, "write-cost");
         fill("enforcement", this::enforcement, "enforcement");
         fill("footprint", this::footprint, "footprint");
@@ -184,29 +186,49 @@ final class Page {
     }
 
     private static String bounded(String figures) {
-        String bound = show((double) Ending.MILLIS_MAX, "");
+        return bounded(figures, Ending.MILLIS_MAX);
+    }
+
+    private static String bounded(String figures, long millisMax) {
+        String bound = show((double) millisMax, "");
         return figures.replace(bound, "≥ " + bound);
     }
 
     private String firstWrite() {
-        Table table =
-                new Table("setting", "fault", "samples", "term begins", "write commits", "worst", "failed writes");
+        Table table = new Table(
+                "setting", "fault", "samples", "deposed", "term begins", "write commits", "worst", "failed writes");
         Findings found = part("first-write");
-        for (String setting : List.of("defaults", "early take-over")) {
+        for (TakeOver setting : TakeOver.values()) {
             for (Ending ending : List.of(Ending.KILL, Ending.HOST_LOST)) {
-                String subject = setting + ", " + ending.title;
+                String subject = setting.title(found) + ", " + ending.title;
                 Series commits = found.series(subject, "commit");
                 table.row(
-                        setting,
+                        setting.title(found),
                         ending.title,
                         commits.values().size(),
+                        found.series(subject, "deposed").values().size(),
                         show(found.series(subject, "term").median(), "ms"),
-                        show(commits.median(), "ms"),
-                        show(commits.at(100), "ms"),
+                        bounded(show(commits.median(), "ms"), TakeOver.MILLIS_MAX),
+                        bounded(show(commits.at(100), "ms"), TakeOver.MILLIS_MAX),
                         show(found.series(subject, "failed writes").median(), ""));
             }
         }
         return table.markdownOfFigures() + notes("first-write");
+    }
+
+    private String shortTtl() {
+        Table table = new Table("database", "TTL", "statements a second", "terms lost: idle", "busy", "overloaded");
+        for (String database : List.of("PostgreSQL", "MySQL")) {
+            for (int ttlMillis : List.of(500, 1_000)) {
+                table.row(
+                        database,
+                        show(ttlMillis, "ms"),
+                        Stream.of("statements", "idle", "busy", "overloaded")
+                                .map(quantity ->
+                                        tenths(part("short-ttl").series(database + ", " + ttlMillis, quantity))));
+            }
+        }
+        return table.markdownOfFigures();
     }
 
     private String writeCost() {
@@ -252,7 +274,13 @@ final class Page {
         row.accept("statements of a locked call: 200 in a row", "calls in a row");
         row.accept("the same: one every 2 s, on the leader", "calls of the leader");
         row.accept("the same: one every 2 s, on a follower", "calls of a follower");
-        row.accept("ms of CPU time a second, each", "cpu");
+        row.accept("ms of CPU time a second: the leader", "cpu 0");
+        row.accept("the same: the next candidate", "cpu 1");
+        row.accept("the same: the third", "cpu 2");
+        row.accept("ms of an orderly hand-over in an idle queue", "first");
+        row.accept("the same: a second one 0.5 s later", "second-later");
+        row.accept("the same: a second one at once", "second-at-once");
+        row.accept("the same: a second one at once, in a new queue", "second-of-new-queue");
         return table.markdownOfFigures();
     }
 
