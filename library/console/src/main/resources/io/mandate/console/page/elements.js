@@ -42,7 +42,8 @@ export function say(selector, text) {
 /** What is shown: section, group, key (a prefix) and name. It is in the address, so links and Back work. */
 export function place() {
   const given = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  return { section: host === 'application' ? 'jobs' : 'elections', key: '', name: '', ...given, group: Number(given.group) || 0 };
+  const section = host === 'application' ? 'jobs' : 'elections';
+  return { section, key: '', name: '', ...given, group: Number(given.group) || 0 };
 }
 
 export function address(changes) {
