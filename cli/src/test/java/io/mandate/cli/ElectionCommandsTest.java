@@ -73,11 +73,14 @@ class ElectionCommandsTest {
         try (Leadership before = lead("shop", "old")) {
             fence = Fence.NONE.admit("invoices", before.term());
         }
-        String[] move = {"store", "--name", "rename", "--former-name", "shop", "--from", url};
+        String[] move = {"store", "--name", "rename", "--former-name", "shop", "--also", "pay", "--from", url};
 
         assertThat(mandate("move", move).out()).containsExactly("moved store");
         move[move.length - 1] = "etcd://127.0.0.1:1";
         assertThat(mandate("move", move).out()).containsExactly("move rename of store was made before");
+        assertThat(mandate("lock", "shop/7").err().toString()).contains("move 'rename'");
+        assertThat(mandate("move", "pay", "--name", "rename").out())
+                .containsExactly("move rename of pay was made before");
 
         try (Leadership after = lead("store", "new")) {
             assertThat(fence.admit("invoices", after.term()).token()).isGreaterThan(fence.token());

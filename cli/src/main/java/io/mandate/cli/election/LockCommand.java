@@ -9,6 +9,7 @@ import io.mandate.election.CandidateClosedException;
 import io.mandate.election.DistributedLock;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.LockHandle;
+import io.mandate.election.LockMovedException;
 import io.mandate.election.Term;
 import java.time.Duration;
 import java.util.List;
@@ -75,6 +76,9 @@ public final class LockCommand implements Callable<Integer> {
             Optional<LockHandle> acquired;
             try {
                 acquired = acquire(lock);
+            } catch (LockMovedException moved) {
+                spec.commandLine().getErr().println("mandate: " + moved.getMessage());
+                return ExitCode.NO;
             } catch (CandidateClosedException | IllegalStateException closed) {
                 // This process was asked to end, and the signal determines its exit code.
                 return ExitCode.FAILED;

@@ -13,9 +13,11 @@ import io.mandate.election.ElectionMove;
 import io.mandate.election.Jobs;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreException;
 import io.mandate.store.etcd.EtcdOptions;
 import io.mandate.store.etcd.EtcdStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Spec;
         },
         footer = {
             "",
-            "Exit codes: 0 done, now or before; 2 wrong usage; 3 a store could not be reached, or a leader did not "
+            "Exit codes: 0 done, now or before; 2 wrong usage; 3 a store could not be reached, or a holder did not "
                     + "hand over in time.",
             "",
             "For instance:  mandate move billing --name to-etcd --store etcd://a:2379 --from jdbc:postgresql://db/app"
@@ -78,6 +80,12 @@ public final class MoveCommand implements Callable<Integer> {
     @Option(names = "--former-name", paramLabel = "ELECTION", description = "The election's name now, if it changes.")
     private @Nullable String formerName;
 
+    @Option(
+            names = "--also",
+            paramLabel = "NAME",
+            description = "A further election, lock or workload of the same move; repeatable. All move, or none.")
+    private List<String> also = new ArrayList<>();
+
     @Option(names = "--spread", description = "The jobs are spread after the move.")
     private boolean spread;
 
@@ -92,7 +100,7 @@ public final class MoveCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = DurationConverter.class,
             defaultValue = "5m",
-            description = "How long to wait for runs that are under way (${DEFAULT-VALUE}).")
+            description = "How long to wait for runs and for holders of locks (${DEFAULT-VALUE}).")
     private Duration wait;
 
     @Override
@@ -103,10 +111,16 @@ public final class MoveCommand implements Callable<Integer> {
                     .name(election)
                     .move(name)
                     .formerName(former)
+                    .also(also.toArray(String[]::new))
                     .spread(spread)
                     .aboveToken(aboveToken)
                     .timeout(wait);
             boolean made = !move.wasMade() && make(move, former, target.store());
+            if (!move.wasMade()) {
+                throw new StoreException(
+                        "move '" + name + "' is made, but some of its locks may still be held in the former"
+                                + " store, and are not given here yet: run this command again, with that store as --from");
+            }
             output.print(
                     new Fields().with("election", election).with("move", name).with("made", made),
                     made ? "moved " + election : "move " + name + " of " + election + " was made before");

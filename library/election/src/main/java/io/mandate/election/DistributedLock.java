@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  *       even if the calling thread holds it.
  * </ul>
  *
+ * <p>If a {@linkplain ElectionMove move} has taken the lock to a store that this process does not follow, every attempt
+ * to acquire it fails at once with a {@link LockMovedException}.
+ *
  * <p>This class is thread-safe.
  */
 public final class DistributedLock implements AutoCloseable {
@@ -125,6 +128,7 @@ public final class DistributedLock implements AutoCloseable {
             acquisition.giveUp();
             throw interrupted;
         } catch (ExecutionException | CancellationException left) {
+            LockMovedException.rethrowFrom(left);
             if (waits || driver.isClosed()) {
                 throw new CandidateClosedException(
                         "lock " + driver.name()

@@ -1,6 +1,7 @@
 package io.mandate.election;
 
 import io.mandate.election.internal.candidate.ElectionSettings;
+import io.mandate.election.internal.move.FollowerDriver;
 import io.mandate.election.internal.move.MoveSettings;
 import io.mandate.election.internal.move.Mover;
 import io.mandate.election.internal.origin.Origins;
@@ -8,8 +9,12 @@ import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +30,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The old leader hands over as in an orderly shutdown, and no further term begins in the old election. The jobs
  * continue where they stopped. The new fencing tokens are larger than all earlier tokens, so guards accept the new
  * leaders and still remember the completed operations. The move also covers the elections below the name, which belong
- * to partitions, spread jobs and locks.
+ * to partitions, spread jobs and locks. A lock that is held in the former store is not granted in the target until its
+ * holder has finished.
+ *
+ * <p>After the move, a process that knows only the former store gets no locks. If the application has locks, first
+ * deploy a version in which every process calls {@link #follow}.
  *
  * <p>Use a move without {@link #from} after a store was restored or emptied, when the old store is lost, or when you
  * change whether jobs are {@linkplain #spread spread}.
@@ -41,6 +50,7 @@ public final class ElectionMove {
     private final ElectionSettings target;
     private @Nullable LeaseStore formerStore;
     private String formerName;
+    private final List<String> furtherNames = new ArrayList<>();
     private boolean spread;
     private long aboveToken;
     private Duration timeout = TIMEOUT_DEFAULT;
@@ -70,6 +80,17 @@ public final class ElectionMove {
     }
 
     /**
+     * Adds elections, locks or workloads that move together with the builder's name, and keep their names. No name
+     * moves until all are ready to move.
+     *
+     * @since 0.1
+     */
+    public ElectionMove also(String... names) {
+        furtherNames.addAll(List.of(names));
+        return this;
+    }
+
+    /**
      * Sets whether the jobs are {@linkplain ScheduleBuilder#spread spread} after the move; the default is false. The
      * setting matters only while some instances spread their jobs and other instances do not.
      */
@@ -89,8 +110,8 @@ public final class ElectionMove {
     }
 
     /**
-     * Sets how long the move waits for runs in progress and for failing stores, from 1 s to one day. The default is 5
-     * minutes.
+     * Sets how long the move waits for runs in progress, for holders of locks and for failing stores, from 1 s to one
+     * day. The default is 5 minutes.
      */
     public ElectionMove timeout(Duration timeout) {
         this.timeout = Objects.requireNonNull(timeout, "timeout");
@@ -98,27 +119,33 @@ public final class ElectionMove {
     }
 
     /**
-     * Returns whether the target store has recorded this move as complete, in which case the former store need not be
-     * opened. This method blocks while it reads from the target store.
+     * Returns whether the target store has recorded this move as complete: all names have arrived, and none is still
+     * held in the former store, which therefore need not be opened. This method blocks while it reads from the target
+     * store.
      *
      * @return true if the move is complete; false if it is not, or if the target store does not answer
      * @throws InterruptedException if the calling thread was interrupted
      */
     public boolean wasMade() throws InterruptedException {
         try {
-            return Origins.read(CheckedStore.of(target.store()))
-                    .toCompletableFuture()
-                    .get()
-                    .wasMade(target.options().name(), name);
+            return settings()
+                    .isCompleteIn(Origins.read(CheckedStore.of(target.store()))
+                            .toCompletableFuture()
+                            .get());
         } catch (ExecutionException unanswered) {
             return false;
         }
     }
 
     /**
-     * Runs the move and waits until it is complete, unless a move of this name was completed before. If the move fails,
-     * run it again: until it has succeeded, it is possible that neither the old nor the new election has a leader that
-     * can write.
+     * Runs the move and waits until it is complete, unless a move of this name was completed before.
+     *
+     * <p>A move that times out while it waits for a run or a lock has changed nothing. If a store fails or the process
+     * dies in the second after that wait, the former store may be closed; a {@linkplain #follow follower} or the next
+     * run then completes the move.
+     *
+     * <p>This method may return while single locks are still held in the former store: after a few seconds if the
+     * process follows the move, and otherwise at the timeout. Keep that store open until {@link #wasMade} returns true.
      *
      * @return true if this call made the move, and false if a move of this name was completed before
      * @throws StoreException if the timeout has passed; the message says what the move waited for
@@ -142,10 +169,25 @@ public final class ElectionMove {
      * stops the move.
      */
     public CompletableFuture<Boolean> runAsync() {
-        boolean renamed = !formerName.equals(target.options().name());
-        Optional<ElectionSettings> source = Optional.ofNullable(formerStore)
-                .or(() -> Optional.of(target.store()).filter(same -> renamed))
-                .map(store -> target.ofMove(store, formerName));
-        return Mover.start(new MoveSettings(name, target, source, formerName, spread, aboveToken, timeout));
+        return Mover.start(settings()).result();
+    }
+
+    /**
+     * Lets the locks of this process follow the move, whichever process runs it. This method does not run the move, and
+     * does not block. Call it before the process acquires its first lock.
+     *
+     * @throws IllegalArgumentException if no other store was given to {@link #from}, or a setting is out of its bounds
+     * @since 0.1
+     */
+    public MoveFollower follow() {
+        return new MoveFollower(FollowerDriver.start(settings()));
+    }
+
+    private MoveSettings settings() {
+        SortedMap<String, String> formerNames = new TreeMap<>();
+        furtherNames.forEach(further -> formerNames.put(further, further));
+        formerNames.put(target.options().name(), formerName);
+        return new MoveSettings(
+                name, target, Optional.ofNullable(formerStore), formerNames, spread, aboveToken, timeout);
     }
 }

@@ -28,6 +28,7 @@ class ArchitectureTest {
             ElectionBuilder.class,
             ElectionBuilderForwards.class,
             ElectionMove.class,
+            MoveFollower.class,
             RuntimeSource.class,
             ElectionRuntime.class,
             Leadership.class,
@@ -177,6 +178,8 @@ class ArchitectureTest {
             .mayNotAccessAnyLayer()
             .whereLayer("move")
             .mayOnlyAccessLayers(
+                    "history",
+                    "session",
                     "job",
                     "candidate",
                     "loop",
@@ -191,7 +194,7 @@ class ArchitectureTest {
                     "retry",
                     "values")
             .whereLayer("origin")
-            .mayOnlyAccessLayers("store", "retry", "values")
+            .mayOnlyAccessLayers("candidacy", "queue", "checked stores", "time", "store", "retry", "values")
             .whereLayer("job")
             .mayOnlyAccessLayers(
                     "origin",
@@ -209,7 +212,16 @@ class ArchitectureTest {
                     "values")
             .whereLayer("lock")
             .mayOnlyAccessLayers(
-                    "candidate", "loop", "queue", "checked stores", "store", "work", "time", "retry", "values")
+                    "origin",
+                    "candidate",
+                    "loop",
+                    "queue",
+                    "checked stores",
+                    "store",
+                    "work",
+                    "time",
+                    "retry",
+                    "values")
             .whereLayer("candidate")
             .mayOnlyAccessLayers(
                     "origin",

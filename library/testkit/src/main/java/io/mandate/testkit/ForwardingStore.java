@@ -46,6 +46,11 @@ public class ForwardingStore implements LeaseStore {
     }
 
     @Override
+    public CompletionStage<List<Entry>> scan(List<String> prefixes) {
+        return inner.scan(prefixes);
+    }
+
+    @Override
     public CompletionStage<CasResult> compareAndSet(String key, long expectedVersion, String value, long leaseId) {
         return inner.compareAndSet(key, expectedVersion, value, leaseId);
     }

@@ -108,6 +108,11 @@ public final class PausableStore implements LeaseStore {
     }
 
     @Override
+    public CompletionStage<List<Entry>> scan(List<String> prefixes) {
+        return ask(() -> inner.scan(prefixes));
+    }
+
+    @Override
     public CompletionStage<CasResult> compareAndSet(String key, long expectedVersion, String value, long leaseId) {
         return ask(() -> inner.compareAndSet(key, expectedVersion, value, leaseId));
     }

@@ -82,7 +82,7 @@ public final class PartitionRouter implements AutoCloseable {
         this.runtime = runtime;
         this.random = new SplittableRandom(runtime.seed());
         this.loop = runtime.openLoop("mandate-router-" + keys.workload());
-        this.origins = new OriginReader(store, () -> loop.now().monotonicNanos());
+        this.origins = new OriginReader(store, loop::now);
         this.watch = store.watchKeys(keys.workload() + "/", changed -> loop.execute(() -> changed(changed)));
         loop.execute(this::poll);
         this.participant = new Participant(

@@ -1,15 +1,14 @@
 package io.mandate.election.spi;
 
 import io.mandate.election.guard.Guard;
+import io.mandate.election.internal.queue.TimedKeys;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -17,9 +16,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One acquisition's view of a lock in the store. The key's value is the end of the lock, the host, and an id of the
- * acquisition. Each acquisition creates the key anew, so its creation is a fencing token as that of a candidate (E1).
- * Not thread-safe.
+ * One acquisition's view of a lock in the store. {@link TimedKeys} describes the key. Each acquisition creates the key
+ * anew, so its creation is a fencing token as that of a candidate (E1). Not thread-safe.
  */
 final class LockKey {
     private static final int NAME_BYTES_MAX = 200;
@@ -58,8 +56,7 @@ final class LockKey {
         this.holder = "\t" + host + "\t" + UUID.randomUUID();
         this.retries = retries;
         this.sweeps = sweeps;
-        // A directory of its own: stores without leases keep a directory in one record.
-        this.key = kind + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "/lock";
+        this.key = TimedKeys.key(kind + "/" + name);
     }
 
     long creation() {
@@ -117,7 +114,7 @@ final class LockKey {
             retries.despiteInterruption(
                     latestEnd,
                     () -> notBefore.isAfter(clock.instant())
-                            ? write(version, notBefore)
+                            ? write(version, notBefore, TimedKeys.RELEASED)
                             : await(store.delete(key, creation)));
         } catch (TimedLockException failed) {
             if (sweep(notBefore)) {
@@ -139,20 +136,24 @@ final class LockKey {
     /** Returns false if the key has changed meanwhile. Runs on any thread, so it uses no field that changes. */
     private CompletionStage<Boolean> releaseIfOurs(Instant notBefore) {
         return store.read(key).thenCompose(found -> {
-            Entry ours = found.filter(entry -> entry.value().endsWith(holder)).orElse(null);
-            if (ours == null || ours.value().equals(notBefore + holder)) {
+            Entry ours = found.filter(entry -> entry.value().contains(holder)).orElse(null);
+            if (ours == null || ours.value().startsWith(notBefore + holder)) {
                 return CompletableFuture.completedFuture(true);
             }
             return notBefore.isAfter(clock.instant())
-                    ? store.compareAndSet(key, ours.version(), notBefore + holder, 0)
+                    ? store.compareAndSet(key, ours.version(), notBefore + holder + TimedKeys.RELEASED, 0)
                             .thenApply(result -> result instanceof CasResult.Written)
                     : store.delete(key, ours.creation()).thenApply(deleted -> true);
         });
     }
 
     private boolean write(long expectedVersion, Instant end) {
+        return write(expectedVersion, end, "");
+    }
+
+    private boolean write(long expectedVersion, Instant end, String mark) {
         latestEnd = end.isAfter(latestEnd) ? end : latestEnd;
-        CasResult result = await(store.compareAndSet(key, expectedVersion, end + holder, 0));
+        CasResult result = await(store.compareAndSet(key, expectedVersion, end + holder + mark, 0));
         if (result instanceof CasResult.Written written) {
             version = written.entry().version();
             creation = written.entry().creation();
@@ -161,21 +162,18 @@ final class LockKey {
         // A write of this acquisition took effect, and its answer was lost.
         return result instanceof CasResult.Refused refused
                 && refused.present() != null
-                && refused.present().value().endsWith(holder)
-                && write(refused.present().version(), end);
+                && refused.present().value().contains(holder)
+                && write(refused.present().version(), end, mark);
     }
 
     private Instant endOf(Entry entry) {
-        try {
-            return Instant.parse(entry.value().split("\t", 2)[0]);
-        } catch (DateTimeParseException foreign) {
-            throw new TimedLockException(
-                    "the key " + key + " holds no lock: delete it, or rename lock " + name, foreign);
-        }
+        return TimedKeys.endOf(entry)
+                .orElseThrow(() -> new TimedLockException(
+                        "the key " + key + " holds no lock: delete it, or rename lock " + name, null));
     }
 
     /** Stores bound the wait. It goes on after an interruption, because interrupted work must still unlock. */
-    private <A> A await(CompletionStage<A> answer) {
+    <A> A await(CompletionStage<A> answer) {
         try {
             return answer.toCompletableFuture().join();
         } catch (CompletionException failed) {

@@ -4,15 +4,20 @@ import io.mandate.election.Term;
 import io.mandate.election.TermRecord;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.origin.Clearance;
 import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Reads an election from a store without joining the election. No method blocks, writes a key or retries a request. A
@@ -61,6 +66,31 @@ public final class StoredElections {
     public static CompletionStage<Long> tokenOffset(LeaseStore store, String election) {
         return Origins.readOrNone(store)
                 .thenApply(origins -> origins.of(election).offset());
+    }
+
+    /**
+     * Reads which of the given locks this process cannot acquire, because a move has taken them to a store that it does
+     * not follow. The result maps each such name to a text that names the move. It is empty if the caller has no
+     * permission to read the store's moves.
+     *
+     * @since 0.1
+     */
+    public static CompletionStage<Map<String, String>> lostLocks(LeaseStore store, List<String> locks) {
+        Map<String, String> lost = new ConcurrentSkipListMap<>();
+        return Origins.readOrNone(store)
+                .thenCompose(origins -> RequestLimits.oneByOne(
+                        locks.stream()
+                                .filter(lock -> origins.of(lock).movedAway().isPresent())
+                                .toList(),
+                        lock -> new Clearance(store, lock, Clearance.Kind.LOCK)
+                                .decide(origins, Instant.now())
+                                .thenAccept(verdict -> {
+                                    if (verdict instanceof Clearance.Elsewhere elsewhere
+                                            && elsewhere.pair().isEmpty()) {
+                                        lost.put(lock, elsewhere.why());
+                                    }
+                                })))
+                .thenApply(decided -> lost);
     }
 
     /** Returns the {@link Entry#creation} of the entry with which the term's candidate leads. */

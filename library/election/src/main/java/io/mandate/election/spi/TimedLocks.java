@@ -2,10 +2,12 @@ package io.mandate.election.spi;
 
 import io.mandate.election.guard.Guard;
 import io.mandate.election.internal.TermOrigin;
-import io.mandate.election.internal.origin.Origin;
+import io.mandate.election.internal.origin.Clearance;
 import io.mandate.election.internal.origin.OriginReader;
 import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.origin.StorePair;
 import io.mandate.election.internal.queue.Names;
+import io.mandate.election.internal.queue.TimedKeys;
 import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
@@ -13,8 +15,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Locks that expire at a wall-clock time and have a fencing token, for integrations with libraries that have such
@@ -29,9 +32,6 @@ import java.util.regex.Pattern;
  * thread-safe.
  */
 public final class TimedLocks {
-    /** The ending keeps the terms of these locks apart from those of elections and partitions. */
-    private static final Pattern KIND = Pattern.compile("[a-z][a-z0-9-]{0,27}lock");
-
     /** Enough for the name of any host. */
     private static final int HOLDER_BYTES_MAX = 256;
 
@@ -41,18 +41,23 @@ public final class TimedLocks {
     private final String kind;
     private final String holder;
     private final InstantSource clock;
+    private final Duration retryTimeout;
     private final Retries retries;
     private final Sweeps sweeps;
     private final OriginReader origins;
+
+    /** The same locks in the other store of a move that this process follows. */
+    private volatile @Nullable TimedLocks twin;
 
     private TimedLocks(LeaseStore store, String kind, String holder, InstantSource clock, Duration retryTimeout) {
         this.store = store;
         this.kind = kind;
         this.holder = holder;
         this.clock = clock;
+        this.retryTimeout = retryTimeout;
         this.retries = new Retries(store, clock, retryTimeout);
         this.sweeps = new Sweeps(store, clock);
-        this.origins = new OriginReader(CheckedStore.of(store), System::nanoTime);
+        this.origins = new OriginReader(CheckedStore.of(store));
     }
 
     /**
@@ -69,7 +74,7 @@ public final class TimedLocks {
      */
     public static TimedLocks on(
             LeaseStore store, String kind, String holder, InstantSource clock, Duration retryTimeout) {
-        if (!KIND.matcher(kind).matches()) {
+        if (!TimedKeys.KIND.matcher(kind).matches()) {
             throw new IllegalArgumentException("'" + kind + "' is no kind of lock: choose up to 32 lower-case letters,"
                     + " digits and hyphens that begin with a letter and end with 'lock', such as 'joblock'");
         }
@@ -93,32 +98,76 @@ public final class TimedLocks {
      * @param end when the lock expires, unless {@link TimedLock#moveEnd} changes the time
      * @return the lock, or an empty optional if the lock is held, even by this process
      * @throws IllegalArgumentException if the name is out of its bounds
-     * @throws TimedLockException if the store fails, the lock's key holds other data, or the locks were moved to
-     *     another store or name
+     * @throws TimedLockException if the store fails, the lock's key holds other data, or the locks were moved to a
+     *     store or name that this process does not follow
      */
     public Optional<TimedLock> tryAcquire(String name, Instant end) {
-        LockKey key = new LockKey(store, clock, kind, name, holder, retries, sweeps);
+        Optional<StorePair> pair = StorePair.of(store, kind + "/" + name);
+        CompletableFuture<Boolean> returned = new CompletableFuture<>();
+        pair.ifPresent(found -> found.useUntil(returned));
+        try {
+            // All instances try at the same instant. In different stores, each would take the other for a holder.
+            LeaseStore home = pair.map(found -> found.findHome(store, kind + "/" + name)
+                            .toCompletableFuture()
+                            .join())
+                    .orElse(store);
+            return tryAcquireIn(home, name, end, 0);
+        } finally {
+            returned.complete(true);
+        }
+    }
+
+    private Optional<TimedLock> tryAcquireIn(LeaseStore home, String name, Instant end, int redirects) {
+        TimedLocks there = in(home);
+        LockKey key = new LockKey(home, clock, kind, name, holder, there.retries, there.sweeps);
         LockTerm.Expiry expiry = LockTerm.Expiry.at(clock, end);
         if (!key.acquire(end)) {
             return Optional.empty();
         }
-        Origin origin = origins(key.creation()).of(kind + "/" + name);
-        if (origin.movedAway().isPresent()) {
-            key.release(Instant.EPOCH);
-            throw new TimedLockException(
-                    "lock " + name + ": " + origin.movedAway().get(), null);
+        Clearance.Verdict verdict = there.clear(key, kind + "/" + name);
+        if (verdict instanceof Clearance.Begin begin) {
+            TermOrigin ofTerm = begin.origin()
+                    .ofTerm(key.creation(), ThreadLocalRandom.current().nextLong());
+            LockTerm term = new LockTerm(kind, name, holder, begin.origin().token(key.creation()), ofTerm, expiry);
+            return Optional.of(new TimedLock(key, term, clock));
         }
-        TermOrigin ofTerm =
-                origin.ofTerm(key.creation(), ThreadLocalRandom.current().nextLong());
-        LockTerm term = new LockTerm(kind, name, holder, origin.token(key.creation()), ofTerm, expiry);
-        return Optional.of(new TimedLock(key, term, clock));
+        key.release(Instant.EPOCH);
+        if (verdict instanceof Clearance.Elsewhere elsewhere) {
+            StorePair pair = elsewhere
+                    .pair()
+                    .filter(found -> redirects < Clearance.REDIRECTS_MAX)
+                    .orElseThrow(() -> new TimedLockException("lock " + name + ": " + elsewhere.why(), null));
+            return tryAcquireIn(pair.otherThan(home), name, end, redirects + 1);
+        }
+        return Optional.empty();
+    }
+
+    private TimedLocks in(LeaseStore home) {
+        TimedLocks there = home == store ? this : twin;
+        if (there == null || there.store != home) {
+            there = new TimedLocks(home, kind, holder, clock, retryTimeout);
+            twin = there;
+        }
+        return there;
+    }
+
+    /** Releases the key if no verdict can be reached. */
+    private Clearance.Verdict clear(LockKey key, String lock) {
+        try {
+            return key.await(new Clearance(store, lock, Clearance.Kind.TIMED_LOCK)
+                    .decide(origins(lock, key.creation()), clock.instant()));
+        } catch (TimedLockException failed) {
+            key.release(Instant.EPOCH);
+            throw failed;
+        }
     }
 
     /** The reader bounds the tries. */
-    private Origins origins(long creation) {
+    private Origins origins(String lock, long creation) {
         Optional<Origins> read = Optional.empty();
         while (read.isEmpty()) {
-            read = origins.forTerm(true, creation, ThreadLocalRandom.current().nextLong())
+            read = origins.forTerm(
+                            lock, true, creation, ThreadLocalRandom.current().nextLong())
                     .toCompletableFuture()
                     .join();
         }

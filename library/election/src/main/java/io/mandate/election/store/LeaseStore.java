@@ -57,6 +57,27 @@ public interface LeaseStore extends AutoCloseable {
     CompletionStage<List<Entry>> list(String prefix, int limit);
 
     /**
+     * Finds the keys that begin with one of the prefixes, including the keys that have further slashes. A move uses
+     * this method to find the locks that are held. It may be slow, and it is not linearizable: the result has every key
+     * that exists throughout the call, in any order, and may have keys whose lease has ended. Only a result of at least
+     * {@value #LIST_MAX} entries may be incomplete.
+     *
+     * <p>By default this method calls {@link #list}, so a store whose lists omit keys must override it. A store that
+     * wraps another store must forward it. The default stage fails with an {@link UnsupportedOperationException} if
+     * {@linkplain StoreGuarantees.Expiry#OBSERVER observers} end the store's leases, because such stores omit keys.
+     *
+     * @since 0.1
+     */
+    default CompletionStage<List<Entry>> scan(List<String> prefixes) {
+        if (guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER) {
+            return CompletableFuture.failedStage(
+                    new UnsupportedOperationException(getClass().getName() + " does not implement LeaseStore.scan"));
+        }
+        return RequestLimits.oneByOne(prefixes, prefix -> list(prefix, LIST_MAX))
+                .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
+    }
+
+    /**
      * Writes a key if the key has the expected version.
      *
      * @param expectedVersion the {@link Entry#version} of the entry to replace, or 0 if the key must not exist

@@ -28,7 +28,8 @@ enum Parser {
     RECORDS(
             RecordForms::all,
             "RecordText KeysRecord LeaseRecord PlanText MemberRecord WorkloadSettings SlotRecord JobRecordText"
-                    + " RunHistoryText MoveRecord TermHistoryText Revision Stamp DoneOperations Lineage"),
+                    + " RunHistoryText MoveRecord TransitRecord"
+                    + " TermHistoryText Revision Stamp DoneOperations Lineage"),
     NAMES(TextForms::names, "TermText SqlName"),
     ADDRESSES(AddressForms::all, "EtcdAddress Endpoint AwsLocation ZooKeeperOptions ConsulOptions AzureBlobOptions");
 

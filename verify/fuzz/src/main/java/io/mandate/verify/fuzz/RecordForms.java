@@ -68,6 +68,11 @@ final class RecordForms {
                         "internal.origin.MoveRecord",
                         "parse",
                         "mandate-move-1\nmove\tshop\t9\tb\nearlier\ta\narrival\t3\t9\t2\tspread\nformer\tstore"),
+                lenient("internal.origin.MoveRecord", "parse", "mandate-move-1\nmove\tshop\t9\tb\ndeparture\t4\ta%09b"),
+                lenient(
+                        "internal.origin.TransitRecord",
+                        "parse",
+                        "mandate-transit-1\ntransit\ta\tb\tm\t4\tspread\t0\t\nheld\tb%2F1\t2027-01-01T00:00:00Z"),
                 lenient("guard.http.Lineage", "parse", "abc.d-e_f"),
                 guardedFile(),
                 guardedObject());

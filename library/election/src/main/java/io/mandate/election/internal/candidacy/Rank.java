@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param essential the part of the weight that counts before the priority; empty if the candidate does not say
  * @param turn whether it has overdue work that the leader does not have
  */
-record Rank(int priority, int weight, OptionalInt essential, boolean turn) {
+public record Rank(int priority, int weight, OptionalInt essential, boolean turn) {
     private static final Rank NONE = new Rank(0, 0, OptionalInt.empty(), false);
     private static final Pattern SUFFIX =
             Pattern.compile("(?:-n(\\d{1,7}))?(?:-w(\\d{1,7}))?(?:-t(\\d{1,3}))?(?:-p(\\d{1,3}))?$");
 
     /** The rank in a key; the lowest for the keys of other programs, which may name the lease alone. */
-    static Rank of(String key) {
+    public static Rank of(String key) {
         int from = key.lastIndexOf('/') + 1;
         if (key.indexOf("-p", from) < 0 && key.indexOf("-w", from) < 0) {
             return NONE;

@@ -5,60 +5,100 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.candidacy.CandidacyEvent;
 import io.mandate.election.internal.loop.StoreLoop;
+import io.mandate.election.internal.origin.Clearance;
 import io.mandate.election.internal.origin.Origin;
 import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.origin.StorePair;
 import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The last step of a candidate that is first in the queue: it reads where the election's tokens come from, and whether
- * the election is still in this store. A move holds the election while it changes that, so a read after the look cannot
- * be outdated. Runs on the loop.
+ * The last step of a candidate that is first in the queue: it reads where the election's tokens come from, and acts on
+ * its {@link Clearance}. Runs on the loop.
  */
 final class Admission {
     private final StoreLoop loop;
+    private final LeaseStore store;
     private final ElectionOptions options;
     private final boolean ofLock;
     private final Refusals refusals;
-    private boolean movesElection;
+    private final Clearance clearance;
+    private @Nullable Campaign campaign;
+    private boolean waits;
     private Origin origin;
 
     Admission(StoreLoop loop, ElectionSettings settings, Refusals refusals) {
         this.loop = loop;
+        this.store = settings.store();
         this.options = settings.options();
         this.ofLock = settings.kind() == ElectionMonitor.Kind.LOCK;
         this.refusals = refusals;
+        this.clearance = new Clearance(store, options.name(), ofLock ? Clearance.Kind.LOCK : Clearance.Kind.ELECTION);
         this.origin = Origins.UNKNOWN.of(options.name());
     }
 
-    void campaigns(Campaign campaign) {
-        movesElection = campaign.movesElection();
+    void campaigns(Campaign next, boolean waitsInQueue) {
+        campaign = next;
+        waits = waitsInQueue;
     }
 
     /** Passes the look on to the candidacy if a term may begin, and otherwise the reason why none may. */
     void decide(Entry own, CandidacyEvent.Looked looked, Consumer<CandidacyEvent> candidacy) {
-        CompletableFuture<Optional<Origins>> read =
-                loop.origins().forTerm(ofLock, own.creation(), random()).toCompletableFuture();
-        Runnable pass = () -> candidacy.accept(read.join()
-                .map(origins -> verdict(origins.of(options.name()), own, looked))
+        Campaign asking = Objects.requireNonNull(campaign, "only a campaign looks for its turn");
+        CompletableFuture<Optional<Clearance.Verdict>> decided =
+                verdict(asking, own).toCompletableFuture();
+        Runnable pass = () -> candidacy.accept(decided.join()
+                .map(verdict -> actOn(verdict, asking, own, looked))
                 .orElseGet(() -> new CandidacyEvent.Failed(looked.attempt())));
-        if (read.isDone()) {
+        if (decided.isDone()) {
             pass.run();
         } else {
-            read.whenComplete((origins, failure) -> loop.scheduler().execute(pass));
+            decided.whenComplete((verdict, failure) -> loop.scheduler().execute(pass));
         }
     }
 
-    private CandidacyEvent verdict(Origin found, Entry own, CandidacyEvent.Looked looked) {
-        origin = found;
-        if (found.movedAway().isPresent() && !movesElection) {
-            return new CandidacyEvent.HoldOff(
-                    refusals.movedAway(found.movedAway().get(), loop.random()));
+    /** Empty if a store has not answered. */
+    private CompletionStage<Optional<Clearance.Verdict>> verdict(Campaign asking, Entry own) {
+        if (asking.movesElection()) {
+            return loop.origins()
+                    .forMover()
+                    .thenApply(read -> read.map(found -> new Clearance.Begin(found.of(options.name()))));
         }
-        return refusals.isUsed(found.token(own.creation())) ? new CandidacyEvent.HoldOff(0) : looked;
+        return loop.origins()
+                .forTerm(options.name(), ofLock, own.creation(), random())
+                .thenCompose(read -> read.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : clearance
+                                .decide(read.get(), loop.scheduler().now().wallTime())
+                                .handle((verdict, failure) -> Optional.ofNullable(verdict)));
+    }
+
+    private CandidacyEvent actOn(Clearance.Verdict verdict, Campaign asking, Entry own, CandidacyEvent.Looked looked) {
+        if (verdict instanceof Clearance.Begin begin) {
+            origin = begin.origin();
+            return refusals.isUsed(origin.token(own.creation())) ? new CandidacyEvent.HoldOff(0) : looked;
+        }
+        if (verdict instanceof Clearance.Wait wait) {
+            long pauseNanos = refusals.heldInFormerStore(wait.why(), loop.random());
+            // A lock keeps its place and looks again. An election leaves the queue, where a move may need a turn.
+            return ofLock && waits
+                    ? new CandidacyEvent.Failed(looked.attempt())
+                    : new CandidacyEvent.HoldOff(pauseNanos);
+        }
+        Clearance.Elsewhere elsewhere = (Clearance.Elsewhere) verdict;
+        if (!ofLock) {
+            boolean expected = StorePair.of(store, options.name()).isPresent();
+            return new CandidacyEvent.HoldOff(refusals.movedAway(elsewhere.why(), expected, loop.random()));
+        }
+        asking.lockIs(elsewhere);
+        return new CandidacyEvent.Resign();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.candidate;
 
+import io.mandate.election.internal.origin.Clearance;
 import io.mandate.election.internal.work.WorkThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -25,6 +26,14 @@ public abstract class Campaign {
 
     /** Whether it moves the election, and so may lead where the election has moved away. */
     protected boolean movesElection() {
+        return false;
+    }
+
+    /** The candidate is about to leave, because its lock does not live in its store. */
+    protected void lockIs(Clearance.Elsewhere elsewhere) {}
+
+    /** Whether the campaign goes on with another candidate, now that its candidate has left. On a worker's thread. */
+    protected boolean continuesElsewhere() {
         return false;
     }
 
@@ -60,8 +69,10 @@ public abstract class Campaign {
     /** The candidate has left the election: its work has returned and its key is deleted. */
     final void left(Executor workers) {
         workers.execute(() -> {
-            complete();
-            left.complete(null);
+            if (!continuesElsewhere()) {
+                complete();
+                left.complete(null);
+            }
         });
     }
 

@@ -108,7 +108,7 @@ public final class Candidate implements LeaseListener {
         loop.scheduler().execute(() -> {
             state = ElectionHealth.State.CAMPAIGNING;
             reports.campaigns();
-            admission.campaigns(next);
+            admission.campaigns(next, waits);
             loop.enrol(this);
             on(new CandidacyEvent.Campaign(waits, next.isEndless(), next.weight()));
         });

@@ -11,6 +11,7 @@ import io.mandate.election.internal.loop.Monitors;
 import io.mandate.election.internal.loop.Participant;
 import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.loop.StoreLoop;
+import io.mandate.election.internal.origin.Clearance;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.session.SessionOptions;
 import io.mandate.election.internal.store.CheckedStore;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -198,9 +200,23 @@ public final class ElectionDriver {
      * @param waits false to leave the election instead of waiting behind other candidates
      */
     public <H> HeldCampaign<H> hold(boolean waits, Function<Holding, H> handles) {
-        HeldCampaign<H> campaign = new HeldCampaign<>(candidate, handles);
+        return hold(waits, handles, (campaign, elsewhere) -> {
+            throw new IllegalStateException("only a lock changes its store");
+        });
+    }
+
+    /** Begins a campaign for a lock, which may turn out to live in another store. */
+    public <H> HeldCampaign<H> hold(
+            boolean waits, Function<Holding, H> handles, BiConsumer<HeldCampaign<H>, Clearance.Elsewhere> redirect) {
+        HeldCampaign<H> campaign = new HeldCampaign<>(candidate, handles, redirect);
         begin(campaign, waits);
         return campaign;
+    }
+
+    /** Continues the campaign of a candidate that has left the queue of another store. */
+    public void takeOver(HeldCampaign<?> campaign, boolean waits) {
+        campaign.continueWith(candidate);
+        begin(campaign, waits);
     }
 
     /**

@@ -26,17 +26,21 @@ public record ElectionSettings(
 
     /** The same candidate as it holds an election during a move: in any store, ahead of all others, and unrecorded. */
     public ElectionSettings ofMove(LeaseStore in, String election) {
-        StoreGuarantees bounds = in.guarantees();
+        return new ElectionSettings(
+                in, sessionIn(in), options.ofMove(election), workers, new TermListener() {}, runtime, kind);
+    }
+
+    /** The same lock in the other store of a move. */
+    public ElectionSettings in(LeaseStore other) {
+        return new ElectionSettings(other, sessionIn(other), options, workers, listener, runtime, kind);
+    }
+
+    /** Rounds the TTL up to one that the store supports. */
+    private SessionOptions sessionIn(LeaseStore other) {
+        StoreGuarantees bounds = other.guarantees();
         long ttlMillis = Math.max(session.ttlMillis(), bounds.ttlMillisMin());
         ttlMillis += Math.floorMod(-ttlMillis, bounds.ttlMillisStep());
-        return new ElectionSettings(
-                in,
-                SessionOptions.of(Duration.ofMillis(ttlMillis), session.driftBound()),
-                options.ofMove(election),
-                workers,
-                new TermListener() {},
-                runtime,
-                kind);
+        return SessionOptions.of(Duration.ofMillis(ttlMillis), session.driftBound());
     }
 
     /** The same candidate in the election of a job that is spread. Its listener is for its own election only. */

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.candidate;
 
+import io.mandate.election.internal.origin.Clearance;
 import io.mandate.election.spi.retry.LogText;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +35,11 @@ public final class HeldCampaign<H> extends Campaign {
         WITHDRAWN
     }
 
-    private final Candidate candidate;
+    /** Changes if a lock follows its move to another store. */
+    private volatile Candidate candidate;
+
+    private volatile Clearance.@Nullable Elsewhere elsewhere;
+    private final BiConsumer<HeldCampaign<H>, Clearance.Elsewhere> redirect;
     private final Function<Holding, H> handles;
     private final AtomicReference<Custody> custody = new AtomicReference<>(Custody.FUTURE);
     private final Result result = new Result();
@@ -42,14 +48,21 @@ public final class HeldCampaign<H> extends Campaign {
     private volatile @Nullable Holding holding;
     private volatile boolean completed;
 
-    /** @param handles makes the handle of a term */
-    HeldCampaign(Candidate candidate, Function<Holding, H> handles) {
+    /**
+     * @param handles makes the handle of a term
+     * @param redirect calls {@link ElectionDriver#takeOver} in the lock's other store, or throws what the caller gets
+     */
+    HeldCampaign(
+            Candidate candidate,
+            Function<Holding, H> handles,
+            BiConsumer<HeldCampaign<H>, Clearance.Elsewhere> redirect) {
         super(candidate.threads());
         this.candidate = candidate;
         this.handles = handles;
+        this.redirect = redirect;
         onGivingUp(() -> {
             withdraw();
-            candidate.abandon(this);
+            this.candidate.abandon(this);
         });
     }
 
@@ -138,6 +151,36 @@ public final class HeldCampaign<H> extends Campaign {
                     kept.token());
             candidate.giveUpWork();
         }
+    }
+
+    @Override
+    protected void lockIs(Clearance.Elsewhere found) {
+        elsewhere = found;
+    }
+
+    void continueWith(Candidate next) {
+        candidate = next;
+    }
+
+    @Override
+    protected boolean continuesElsewhere() {
+        Clearance.Elsewhere found = elsewhere;
+        elsewhere = null;
+        if (found == null || term != null || custody.get() == Custody.WITHDRAWN) {
+            return false;
+        }
+        try {
+            redirect.accept(this, found);
+        } catch (RuntimeException refused) {
+            completed = true;
+            result.completeExceptionally(refused);
+            return false;
+        }
+        // A caller that has given up meanwhile has told only the earlier candidate.
+        if (custody.get() == Custody.WITHDRAWN) {
+            candidate.abandon(this);
+        }
+        return true;
     }
 
     @Override

@@ -24,6 +24,14 @@ final class Refusals {
     /** The longest pause is also the longest time until a candidate notices the move that ends the refusals. */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(200), Duration.ofSeconds(10));
 
+    private static final Backoff PAUSES_AFTER_ARRIVAL = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(2));
+
+    /** So many tries take about ten seconds. A shorter wait for the former store is part of every move. */
+    private static final int ORDINARY_ENTRIES = 14;
+
+    /** So many tries take about half a minute. */
+    private static final int EXPECTED_ENTRIES = 8;
+
     /** A candidate that follows since its refusal cannot learn that the resource would accept it now. */
     private static final long SHOWN_NANOS = Duration.ofMinutes(10).toNanos();
 
@@ -41,6 +49,7 @@ final class Refusals {
 
     private String movedAway = "";
     private int entriesSinceMove;
+    private int entriesSinceArrival;
 
     Refusals(ElectionOptions options, Scheduler clocks) {
         this.options = options;
@@ -107,10 +116,14 @@ final class Refusals {
         return terms < 2 ? 0 : Math.max(0, PAUSES.pause(terms - 2, random).toNanos() - termNanos);
     }
 
-    /** The election is elsewhere now. Returns the pause until the candidate looks whether it has come back. */
-    synchronized long movedAway(String where, RandomGenerator random) {
+    /**
+     * The election is elsewhere now. Returns the pause until the candidate looks whether it has come back.
+     *
+     * @param expected whether this process follows a move, so that only a candidate that stays here is worth a warning
+     */
+    synchronized long movedAway(String where, boolean expected, RandomGenerator random) {
         movedAway = where;
-        if (warningsOfMove.allows(clocks.now())) {
+        if ((!expected || entriesSinceMove > EXPECTED_ENTRIES) && warningsOfMove.allows(clocks.now())) {
             LOG.warn(
                     "election-moved-away election={} candidate={} remedy=\"{}\"",
                     LogText.word(options.name()),
@@ -120,7 +133,23 @@ final class Refusals {
         return PAUSES.pause(entriesSinceMove++, random).toNanos();
     }
 
+    /** The election has arrived, and its last term in the former store may not be over. Returns the next pause. */
+    synchronized long heldInFormerStore(String why, RandomGenerator random) {
+        if (++entriesSinceArrival > ORDINARY_ENTRIES) {
+            movedAway = why;
+            if (warningsOfMove.allows(clocks.now())) {
+                LOG.warn(
+                        "held-in-former-store election={} candidate={} remedy=\"{}\"",
+                        LogText.word(options.name()),
+                        LogText.word(options.candidate()),
+                        LogText.escaped(why));
+            }
+        }
+        return PAUSES_AFTER_ARRIVAL.pause(entriesSinceArrival, random).toNanos();
+    }
+
     synchronized void termBegins() {
+        entriesSinceArrival = 0;
         movedAway = "";
         entriesSinceMove = 0;
     }

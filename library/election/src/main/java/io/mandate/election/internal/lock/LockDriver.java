@@ -12,6 +12,7 @@ import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees.Expiry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,11 +64,15 @@ public final class LockDriver<H> {
         private final CompletableFuture<Void> ended;
 
         Acquisition(boolean waits) {
-            ElectionDriver candidate = ElectionDriver.open(settings);
-            campaign = candidate.hold(waits, holding -> handles.apply(limited(holding.ofLock(), candidate)));
-            ended = campaign.left().thenCompose(left -> candidate.closeAsync());
+            LockRoute route = new LockRoute(settings);
+            campaign = route.candidate()
+                    .hold(
+                            waits,
+                            holding -> handles.apply(limited(holding.ofLock(), route.candidate())),
+                            (moved, elsewhere) -> route.redirect(elsewhere).takeOver(moved, waits));
+            ended = campaign.left().thenCompose(left -> route.close());
             acquisitions.add(this);
-            campaign.onGivingUp(LockDriver.this::finishObservation);
+            campaign.onGivingUp(() -> finishObservation(route.candidate().store()));
             ended.whenComplete((closed, failure) -> acquisitions.remove(this));
             if (isReleased()) {
                 giveUp();
@@ -111,15 +116,15 @@ public final class LockDriver<H> {
      * A caller that waits for less than a TTL never sees the lease of a dead holder end, where observers end leases. So
      * the observation goes on without the caller, for the next one, and closing waits for it.
      */
-    private synchronized void finishObservation() {
-        if (isClosed() || !observation.isDone() || settings.store().guarantees().expiry() != Expiry.OBSERVER) {
+    private synchronized void finishObservation(LeaseStore store) {
+        if (isClosed() || !observation.isDone() || store.guarantees().expiry() != Expiry.OBSERVER) {
             return;
         }
         CompletableFuture<Void> begun = new CompletableFuture<>();
         Participant observer = new Participant("lock " + name(), true, begun::copy, call -> {});
         settings.runtime().add(observer);
         observation = begun;
-        ElectionQueue.livingLeader(CheckedStore.of(settings.store()), name())
+        ElectionQueue.livingLeader(store, name())
                 .whenComplete((leader, failure) -> settings.workers().execute(() -> {
                     settings.runtime().remove(observer);
                     begun.complete(null);

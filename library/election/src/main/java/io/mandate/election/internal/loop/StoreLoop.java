@@ -87,7 +87,7 @@ public final class StoreLoop {
         this.earlyTakeOver =
                 new EarlyTakeOver(leases, options, () -> scheduler.executeFirst(() -> on(new SessionEvent.RenewNow())));
         this.predecessors = new Predecessors(leases, marks);
-        this.origins = new OriginReader(leases, () -> loop.now().monotonicNanos());
+        this.origins = new OriginReader(leases, loop::now);
         this.lastTerm = scheduler.now();
         Session session = new Session(options, random);
         SessionEffect.Handler effects = new Effects();

@@ -3,6 +3,7 @@ package io.mandate.election.internal.move;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.origin.MoveRecord;
 import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.origin.TransitRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,11 +33,11 @@ final class Counters {
      *
      * @param source the origins of the target again if the move has no source
      * @param largestToken of all that the two stores have shown
-     * @param creation that of the key by which the move holds the target
+     * @param creation that of a key which the move has created in the target's queue
      * @param now covers the tokens that no store shows any more, as after a restore
      */
     static MoveRecord arrival(
-            MoveSettings move,
+            TransitRecord move,
             Origins target,
             Origins source,
             long largestToken,
@@ -70,13 +71,36 @@ final class Counters {
                 move.spread(),
                 formerElections);
         return new MoveRecord(
-                move.election(), floor, Optional.of(arrival), move.name(), arrivals(target, move.election()));
+                move.election(),
+                floor,
+                Optional.of(arrival),
+                Optional.empty(),
+                move.move(),
+                arrivals(target, move.election()));
     }
 
     /** Returns the record for the source of a move. */
-    static MoveRecord departure(MoveSettings move, Origins source, long floor) {
+    static MoveRecord departure(TransitRecord move, Origins source, long floor) {
+        // A departure of another move stays in force, without its own past, so that the record does not grow.
+        String before = source.moveOf(move.formerName())
+                .map(last -> last.hasLeftFor(move.id())
+                        ? last.departure().orElseThrow().before()
+                        : new MoveRecord(
+                                        last.election(),
+                                        last.floor(),
+                                        last.arrival(),
+                                        Optional.empty(),
+                                        last.name(),
+                                        List.of())
+                                .text())
+                .orElse("");
         return new MoveRecord(
-                move.formerName(), floor, Optional.empty(), move.name(), arrivals(source, move.formerName()));
+                move.formerName(),
+                floor,
+                Optional.empty(),
+                Optional.of(new MoveRecord.Departure(move.id(), before)),
+                move.move(),
+                arrivals(source, move.formerName()));
     }
 
     private static List<String> arrivals(Origins origins, String election) {

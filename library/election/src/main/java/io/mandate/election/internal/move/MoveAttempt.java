@@ -1,203 +1,240 @@
 package io.mandate.election.internal.move;
 
-import io.mandate.election.internal.candidate.HeldTerm;
-import io.mandate.election.internal.job.JobKeys;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.origin.MoveRecord;
+import io.mandate.election.internal.origin.OriginReader;
 import io.mandate.election.internal.origin.Origins;
-import io.mandate.election.internal.plan.PlanKeys;
+import io.mandate.election.internal.origin.TransitRecord;
 import io.mandate.election.internal.queue.ElectionQueue;
-import io.mandate.election.internal.schedule.JobRecord;
-import io.mandate.election.internal.schedule.JobRecordText;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.store.Entry;
-import java.time.Instant;
+import io.mandate.election.store.RequestLimits;
+import io.mandate.election.store.StoreException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One try of a move. It can be cut off after any step and made again, because only its last write says that it is done.
+ * One try to bring all names of a move to the target. It can be cut off after any step and made again.
  *
  * <ol>
- *   <li>Hold the target, and then the source. From here on no term of either is valid.
- *   <li>Close the source: its record says that the election has left, and so does each job. A workload drains.
- *   <li>Copy the jobs.
- *   <li>Open the target with a new counter.
+ *   <li>Exclude other movers, and hold the elections. This is the only step that waits for the application.
+ *   <li>Prepare the target. Up to here, a failure changes nothing for the running instances.
+ *   <li>Close the source. From here on, every process that knows both stores completes the move.
+ *   <li>Wait until no lock can rely on origins that it has read before that.
+ *   <li>Open the target.
  * </ol>
  *
- * <p>A move holds an election by asking for a turn. That waits for runs, excludes other moves, and makes sure that the
- * next term reads the new record. Each write checks the terms between its read and its compare-and-set, so a paused
- * move cannot overwrite a later one.
- *
- * <p>In a deployment that turns {@code spread} on or off, both the election and those below it have leaders with new
- * tokens. The kind that the move names begins higher, so it gets the resources whichever writes first.
+ * <p>Locks are never held, so their callers do not wait. {@link Clearance} keeps their holders in the two stores apart,
+ * until a {@link Drain} has seen the last one in the source finish.
  */
 final class MoveAttempt {
-    /** What was read of one side while it was held. */
-    private record Side(HeldElection held, Origins origins, Map<String, JobRecord> jobs) {
-        long largestToken() {
-            return held.largestToken(jobs.values());
-        }
-    }
+    /** A name in both stores; the sides are equal for a move in place. */
+    private record Sides(Side source, Side target) {}
+
+    private record Held(Sides sides, Side.State from, Side.State to) {}
 
     private final MoveSettings move;
-    private final Scheduler clocks;
+    private final Scheduler loop;
     private final long random;
-    private final HeldElection target;
-    private final Optional<HeldElection> source;
+    private final Runnable closing;
+    private final Turns turns;
+    private final SourceHolders holders;
 
-    MoveAttempt(MoveSettings move, Scheduler clocks, long random) {
+    /** @param closing called before the source is closed */
+    MoveAttempt(MoveSettings move, Scheduler loop, long random, Runnable closing) {
         this.move = move;
-        this.clocks = clocks;
+        this.loop = loop;
         this.random = random;
-        CompletableFuture<HeldTerm> lost = new CompletableFuture<>();
-        this.target = new HeldElection(move.target(), lost);
-        this.source = move.source().map(from -> new HeldElection(from, lost));
+        this.closing = closing;
+        this.turns = new Turns(move.target(), loop);
+        this.holders = new SourceHolders(move, loop);
     }
 
-    /** Returns the record of the move; empty if it was made before. Call {@link #release} afterwards. */
-    CompletionStage<Optional<MoveRecord>> run() {
-        // The first look spares the leader a hand-over at each start of an application whose move is long done.
-        return unlessDone(() -> target.hold().thenCompose(term -> unlessDone(() -> move(term))));
+    /** Returns the names that have arrived by this try; none if all were there. Call {@link #release} afterwards. */
+    CompletionStage<List<NameMove>> run() {
+        // The first look spares the store all writes at each start of an application whose move is long done.
+        return unlessDone(
+                due -> Steps.forEach(due.keySet(), name -> inTarget(name).excludeOtherMovers())
+                        .thenCompose(alone -> unlessDone(this::move)));
     }
 
-    private interface Step {
-        CompletionStage<Optional<MoveRecord>> take();
+    private CompletionStage<List<NameMove>> unlessDone(
+            Function<SortedMap<String, String>, CompletionStage<List<NameMove>>> step) {
+        return Origins.read(move.targetStore())
+                .thenApply(move::dueIn)
+                .thenCompose(due -> due.isEmpty() ? CompletableFuture.completedFuture(List.of()) : step.apply(due));
     }
 
-    private CompletionStage<Optional<MoveRecord>> unlessDone(Step step) {
-        return target.origins()
-                .thenCompose(origins -> origins.wasMade(move.election(), move.name())
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : step.take());
+    private Side inTarget(String name) {
+        return new Side(move.targetStore(), name, turns);
     }
 
-    private CompletionStage<Optional<MoveRecord>> move(HeldTerm term) {
-        return read(target)
-                .thenCompose(to -> otherSide().thenCompose(from -> {
-                    MoveRecord arrival = Counters.arrival(
-                            move,
-                            to.origins(),
-                            from.orElse(to).origins(),
-                            Math.max(to.largestToken(), from.orElse(to).largestToken()),
-                            term.origin().creation(),
-                            clocks.now().wallTime(),
-                            random);
-                    return from.map(side -> close(side, arrival.floor()).thenCompose(closed -> copy(side, to)))
-                            .orElseGet(CompletableFuture::allOf)
-                            .thenCompose(copied -> open(arrival))
-                            .thenApply(opened -> Optional.of(arrival));
-                }));
-    }
-
-    private static CompletionStage<Side> read(HeldElection side) {
-        return side.holdJobs().thenCompose(jobs -> side.origins().thenApply(origins -> new Side(side, origins, jobs)));
-    }
-
-    /** Returns the source; empty if there is none, or if it is the target under another address. */
-    private CompletionStage<Optional<Side>> otherSide() {
-        if (source.isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        HeldElection from = source.get();
-        return ElectionQueue.first(target.store(), target.name())
-                .thenCombine(ElectionQueue.first(from.store(), from.name()), Optional::equals)
-                .thenCompose(same -> same
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : from.hold().thenCompose(term -> read(from)).thenApply(Optional::of));
-    }
-
-    private CompletionStage<Void> close(Side from, long floor) {
-        HeldElection held = from.held();
-        WorkloadMove workload = new WorkloadMove(held, clocks);
-        return held.put(
-                        Origins.keyOfMove(held.name()),
-                        Counters.departure(move, from.origins(), floor).text())
-                .thenCompose(written -> HeldElection.forEach(
-                        from.jobs().keySet(), job -> held.changeJob(job, record -> departed(record, held.name()))))
-                .thenCompose(marked -> workload.dismissMembers())
-                .thenCompose(dismissed -> workload.drained());
-    }
-
-    private static JobRecord departed(JobRecord job, String election) {
-        String holder = job.holder().election();
-        return job.heldBy(holder.isEmpty() ? election : holder, HeldElection.TOKEN_OF_DEPARTED);
-    }
-
-    /** A job stays as it is if it has succeeded in the target after it last did in the source. */
-    private CompletionStage<Void> copy(Side from, Side to) {
-        List<Map.Entry<String, JobRecord>> jobs = from.jobs().entrySet().stream()
-                .filter(job -> !lastSuccess(to, job.getKey()).isAfter(lastSuccess(from, job.getKey())))
-                .toList();
-        return HeldElection.forEach(jobs, job -> copyJob(from.held(), job.getKey()))
-                .thenCompose(copied -> copyKey(
-                        from.held(),
-                        PlanKeys.settings(from.held().name()),
-                        PlanKeys.settings(target.name()),
-                        UnaryOperator.identity()));
-    }
-
-    private static Instant lastSuccess(Side side, String job) {
-        return Optional.ofNullable(side.jobs().get(job))
-                .flatMap(record -> record.totals().lastSuccess())
-                .orElse(Instant.MIN);
-    }
-
-    private CompletionStage<Void> copyJob(HeldElection from, String job) {
-        JobKeys there = new JobKeys(from.name(), job);
-        JobKeys here = new JobKeys(target.name(), job);
-        // The target never gets the mark of a departed job: the last write of an earlier try may open it at any time.
-        return copyKey(from, there.slot(), here.slot(), UnaryOperator.identity())
-                .thenCompose(copied -> target.put(here.listing(), ""))
-                .thenCompose(listed -> copyKey(
-                        from,
-                        there.record(),
-                        here.record(),
-                        text -> JobRecordText.write(JobRecordText.read(text).arrived())));
-    }
-
-    private CompletionStage<Void> copyKey(HeldElection from, String there, String here, UnaryOperator<String> change) {
-        return from.store()
-                .read(there)
-                .thenCompose(found -> found.map(Entry::value)
-                        .map(value -> target.put(here, change.apply(value)))
-                        .orElseGet(CompletableFuture::allOf));
-    }
-
-    private CompletionStage<Void> open(MoveRecord arrival) {
-        return target.jobNames()
-                .thenCompose(names -> HeldElection.forEach(names, job -> target.changeJob(job, MoveAttempt::opened)))
-                .thenCompose(changed -> target.put(Origins.keyOfMove(target.name()), arrival.text()))
-                .thenCompose(opened -> new WorkloadMove(target, clocks).dismissMembers());
+    private CompletionStage<List<NameMove>> move(SortedMap<String, String> due) {
+        return RequestLimits.oneByOne(
+                        List.copyOf(due.entrySet()), name -> sides(inTarget(name.getKey()), name.getValue()))
+                .thenCompose(all -> awaitLongHolders(all)
+                        .thenCompose(finished -> holdElections(all))
+                        .thenCompose(idle -> RequestLimits.oneByOne(all, MoveAttempt::hold)))
+                .thenApply(this::plan)
+                .thenCompose(names -> write(names).thenApply(written -> names));
     }
 
     /**
-     * A job that has not left keeps its token, which is below all of the new counter. Without it, an earlier term of
-     * the other spreading would take the job, and the guards would refuse its runs.
+     * Excludes the other movers of the source, unless that is the target under another address. A try that meets one
+     * gives up, because an opposite move may be waiting for this one.
      */
-    private static JobRecord opened(JobRecord job) {
-        JobRecord.Holder holder = job.holder();
-        return holder.token() == HeldElection.TOKEN_OF_DEPARTED
-                ? job.arrived()
-                : job.arrived().heldBy(holder.election(), holder.token());
+    private CompletionStage<Sides> sides(Side target, String formerName) {
+        Side source = new Side(move.sourceStore(), formerName, turns);
+        return target.excludeOtherMovers()
+                .thenCompose(held -> ElectionQueue.first(target.store(), target.movers()))
+                .thenCompose(own -> ElectionQueue.livingLeader(source.store(), source.movers())
+                        .thenCompose(other -> {
+                            if (other.isEmpty()) {
+                                return source.excludeOtherMovers().thenApply(held -> new Sides(source, target));
+                            } else if (other.equals(own)) {
+                                return CompletableFuture.completedFuture(new Sides(target, target));
+                            }
+                            throw new StoreException(other.get().value() + " is making another move of " + formerName);
+                        }))
+                .thenCompose(sides -> requireDrained(sides).thenApply(drained -> sides));
     }
 
-    /** Names the elections whose leaders have not handed over yet. */
+    /** The holders in the store before the source would be forgotten, unless the name goes back there. */
+    private static CompletionStage<Void> requireDrained(Sides sides) {
+        return Origins.read(sides.source.store())
+                .thenAcceptBoth(
+                        Origins.read(sides.target.store()),
+                        (from, to) -> from.draining(sides.source.name())
+                                .filter(earlier -> !sides.source.equals(sides.target) && !to.isSourceOf(earlier))
+                                .ifPresent(earlier -> {
+                                    throw new StoreException("the earlier move '" + earlier.move() + "' of "
+                                            + earlier.election()
+                                            + " is not complete: make it again first, or a move in place if its"
+                                            + " former store is lost");
+                                }));
+    }
+
+    /**
+     * A mover that does not follow the move has to wait until the source has drained. So it waits for the present
+     * holders first, while a timeout is still harmless. Elections are held later, and a workload drains as a whole.
+     */
+    private CompletionStage<Void> awaitLongHolders(List<Sides> all) {
+        List<Side> sources = all.stream()
+                .filter(sides -> !sides.source.equals(sides.target))
+                .map(Sides::source)
+                .toList();
+        if (move.isFollowed() || sources.isEmpty()) {
+            return Steps.none();
+        }
+        return holders.find(sources.stream().map(Side::name).toList())
+                .thenCompose(found -> Steps.forEach(
+                        sources,
+                        side -> side.isWorkload()
+                                .thenAcceptBoth(
+                                        side.elections(),
+                                        (workload, elections) -> holders.ignore(name -> elections.contains(name)
+                                                || (workload && TermOrigin.isWithin(name, side.name()))))))
+                .thenCompose(sorted -> holders.awaitEnd());
+    }
+
+    private CompletionStage<Void> holdElections(List<Sides> all) {
+        List<Side> sides = all.stream()
+                .flatMap(both -> Stream.of(both.target, both.source))
+                .toList();
+        return RequestLimits.oneByOne(
+                        sides,
+                        side -> side.elections()
+                                .thenApply(names -> names.stream().map(name -> new Turns.Key(side.store(), name))))
+                .thenCompose(keys -> turns.holdAll(
+                        keys.stream().flatMap(ofSide -> ofSide).distinct().toList()));
+    }
+
+    private static CompletionStage<Held> hold(Sides sides) {
+        return sides.target
+                .hold()
+                .thenCompose(to -> sides.source.equals(sides.target)
+                        ? CompletableFuture.completedFuture(new Held(sides, to, to))
+                        : sides.source.hold().thenApply(from -> new Held(sides, from, to)));
+    }
+
+    /** A try keeps the id of an earlier one that has closed a name, because locks are going by that id. */
+    private List<NameMove> plan(List<Held> all) {
+        long id = all.stream()
+                .flatMap(held -> held
+                        .to
+                        .origins()
+                        .transitOf(held.sides.target.name())
+                        .filter(earlier -> earlier.move().equals(move.name())
+                                && held.from.origins().isSourceOf(earlier))
+                        .stream())
+                .map(TransitRecord::id)
+                .findFirst()
+                .orElse(random >>> 1);
+        return all.stream().map(held -> plan(held, id)).toList();
+    }
+
+    private NameMove plan(Held held, long id) {
+        Side source = held.sides.source;
+        Side target = held.sides.target;
+        TransitRecord transit = new TransitRecord(
+                target.name(),
+                source.name(),
+                move.name(),
+                id,
+                move.spread(),
+                move.aboveToken(),
+                held.to
+                        .origins()
+                        .draining(target.name())
+                        .flatMap(earlier -> held.to.origins().moveOf(target.name()))
+                        .map(MoveRecord::name)
+                        .orElse(""),
+                source.equals(target) ? TransitRecord.Held.NONE : TransitRecord.Held.ALL);
+        MoveRecord arrival = Counters.arrival(
+                transit,
+                held.to.origins(),
+                held.from.origins(),
+                Math.max(held.to.largestToken(), held.from.largestToken()),
+                held.to.creation(),
+                loop.now().wallTime(),
+                random);
+        return new NameMove(source, held.from, target, held.to, transit, arrival);
+    }
+
+    private CompletionStage<Void> write(List<NameMove> names) {
+        return Steps.forAll(names, NameMove::prepare)
+                .thenRun(closing)
+                .thenCompose(prepared -> Steps.forAll(names, NameMove::closeSource))
+                .thenCompose(closed ->
+                        Steps.forAll(names, NameMove::clearSource).runAfterBoth(outwaitRecentOrigins(), () -> {}))
+                // The second copy has what an operator has changed meanwhile, such as a pause.
+                .thenCompose(waited ->
+                        Steps.forAll(names, name -> name.requireNoNewJob().thenCompose(none -> name.copy())))
+                .thenCompose(copied -> Steps.forAll(names, NameMove::openTarget));
+    }
+
+    /**
+     * No lock relies on recent origins of a store without a counter, so a move in a fresh environment does not wait.
+     */
+    private CompletionStage<Void> outwaitRecentOrigins() {
+        long nanos = (long)
+                (OriginReader.RECENT_NANOS * (1.05 + 2 * move.target().session().driftBound()));
+        return Origins.read(move.sourceStore())
+                .thenCombine(Origins.read(move.targetStore()), (from, to) -> from.counter() != 0 || to.counter() != 0)
+                .thenCompose(used -> used ? Steps.pause(loop, nanos) : Steps.none());
+    }
+
+    /** Names the elections and locks whose holders have not handed over yet. */
     List<String> awaited() {
-        return Stream.concat(Stream.of(target), source.stream())
-                .flatMap(side -> side.awaited().stream()
-                        .map(election ->
-                                election + " in " + side.store().guarantees().store()))
+        return Stream.concat(turns.awaited().stream(), holders.awaited().stream())
                 .toList();
     }
 
     /** Releases all elections, and makes every further step fail. */
     CompletableFuture<Void> release() {
-        return CompletableFuture.allOf(
-                target.release(), source.map(HeldElection::release).orElseGet(CompletableFuture::allOf));
+        return CompletableFuture.allOf(turns.release(), holders.close());
     }
 }

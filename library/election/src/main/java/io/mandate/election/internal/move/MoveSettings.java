@@ -1,22 +1,33 @@
 package io.mandate.election.internal.move;
 
 import io.mandate.election.internal.candidate.ElectionSettings;
+import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.origin.StorePair;
+import io.mandate.election.internal.origin.TransitRecord;
 import io.mandate.election.internal.queue.Names;
+import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Everything that describes a move, validated.
  *
- * @param source empty for a move in place
- * @param formerName that of the election whose resources the target gets
+ * @param target its store is the target, and its candidate is the mover
+ * @param formerStore empty if the names stay in the target's store
+ * @param formerNames the name before the move, for each name after it
  * @param aboveToken all new tokens are larger
  */
 public record MoveSettings(
         String name,
         ElectionSettings target,
-        Optional<ElectionSettings> source,
-        String formerName,
+        Optional<LeaseStore> formerStore,
+        SortedMap<String, String> formerNames,
         boolean spread,
         long aboveToken,
         Duration timeout) {
@@ -28,7 +39,14 @@ public record MoveSettings(
 
     public MoveSettings {
         Names.requireText("name of a move", name, NAME_BYTES_MAX);
-        Names.requireElection(formerName);
+        formerNames.forEach((election, former) -> {
+            Names.requireElection(election);
+            Names.requireElection(former);
+            if (!former.equals(election) && formerNames.containsKey(former)) {
+                throw new IllegalArgumentException("move '" + name + "' renames " + former
+                        + " and also keeps that name: remove it from the further names");
+            }
+        });
         if (aboveToken < 0 || aboveToken > TOKEN_MAX) {
             throw new IllegalArgumentException("the token " + aboveToken + " is not between 0 and " + TOKEN_MAX
                     + ": name the token that a refusal gives for the resource");
@@ -39,7 +57,50 @@ public record MoveSettings(
         }
     }
 
-    String election() {
-        return target.options().name();
+    /** Returns the names after the move, for messages. */
+    String elections() {
+        return String.join(",", formerNames.keySet());
+    }
+
+    LeaseStore targetStore() {
+        return CheckedStore.of(target.store());
+    }
+
+    LeaseStore sourceStore() {
+        return CheckedStore.of(formerStore.orElse(target.store()));
+    }
+
+    /** Whether this process follows the move, so that its own locks need not wait until the source has drained. */
+    boolean isFollowed() {
+        return formerStore.isPresent()
+                && StorePair.of(target.store(), formerNames.firstKey())
+                        .filter(pair -> pair.otherThan(target.store()) == formerStore.get())
+                        .isPresent();
+    }
+
+    /** Returns the unfinished transits of this move that belong with a name which has arrived. */
+    List<TransitRecord> unfinishedIn(Origins there) {
+        Set<Long> ids = formerNames.keySet().stream()
+                .filter(election -> there.wasMade(election, name))
+                .flatMap(election -> there.transitOf(election).stream())
+                .filter(transit -> transit.move().equals(name))
+                .map(TransitRecord::id)
+                .collect(Collectors.toSet());
+        return there.transits().stream()
+                .filter(transit -> ids.contains(transit.id()) && there.isUnfinished(transit))
+                .toList();
+    }
+
+    /** Returns the part of {@link #formerNames} that has yet to arrive, with the names that another mover has begun. */
+    SortedMap<String, String> dueIn(Origins there) {
+        SortedMap<String, String> due = new TreeMap<>(formerNames);
+        unfinishedIn(there).forEach(transit -> due.put(transit.election(), transit.formerName()));
+        due.keySet().removeIf(election -> there.wasMade(election, name));
+        return due;
+    }
+
+    /** Whether all names have arrived in a target with these origins, and the source has drained. */
+    public boolean isCompleteIn(Origins there) {
+        return dueIn(there).isEmpty() && unfinishedIn(there).isEmpty();
     }
 }

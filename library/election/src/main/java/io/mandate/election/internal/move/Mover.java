@@ -2,7 +2,6 @@ package io.mandate.election.internal.move;
 
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.loop.RuntimeDriver;
-import io.mandate.election.internal.origin.MoveRecord;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.Causes;
@@ -10,27 +9,47 @@ import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a move: tries it again after each failure of a store, until its timeout. Runs on a loop of its own. */
+/**
+ * Makes a move: repeats its {@link MoveAttempt} after each failure of a store, until the timeout, and then runs its
+ * {@link Drain}. The drain goes on after the caller has its result, while both stores are open. Runs on a loop of its
+ * own.
+ */
 public final class Mover {
     private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private static final Backoff ROUNDS = Backoff.between(Duration.ofMillis(50), Duration.ofSeconds(1));
+
+    /**
+     * A move that has closed its source gets this much beyond its timeout, because giving up no longer restores
+     * anything.
+     */
+    private static final long GRACE_NANOS = 10_000_000_000L;
+
+    /** A caller that follows the move waits only for short holders: these rounds take about two seconds. */
+    private static final int ROUNDS_IF_FOLLOWED = 7;
 
     private final MoveSettings move;
     private final RuntimeDriver runtime;
     private final Scheduler loop;
     private final SplittableRandom random;
+    private final Drain drain;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable MoveAttempt attempt;
     private @Nullable Throwable lastFailure;
     private int failures;
+    private int rounds;
+    private volatile boolean sourceClosed;
+    private boolean arrived;
+    private boolean madeNow;
     private boolean over;
 
     private Mover(MoveSettings move) {
@@ -39,26 +58,48 @@ public final class Mover {
         this.loop = runtime.openLoop("mandate-move");
         this.random = new SplittableRandom(
                 runtime.seed() ^ move.name().hashCode() ^ loop.now().wallNanos());
+        this.drain = new Drain(move, loop);
     }
 
-    /** Begins a move. The future says whether it was made now, and not before; cancelling it stops the move. */
-    public static CompletableFuture<Boolean> start(MoveSettings move) {
+    /** Begins a move. */
+    public static Mover start(MoveSettings move) {
         Mover mover = new Mover(move);
         mover.loop.execute(mover::begin);
-        mover.loop.schedule(move.timeout().toNanos(), mover::timedOut);
-        mover.result.whenComplete(
-                (made, failure) -> mover.loop.execute(() -> mover.end(false, new CancellationException())));
-        return mover.result;
+        mover.loop.schedule(
+                move.timeout().toNanos(),
+                () -> mover.loop.schedule(mover.sourceClosed ? GRACE_NANOS : 0, mover::timedOut));
+        mover.result.whenComplete((made, failure) -> {
+            if (failure != null) {
+                mover.stop();
+            }
+        });
+        return mover;
+    }
+
+    /** Says whether the move was made now, and not before. Cancelling it stops the move. */
+    public CompletableFuture<Boolean> result() {
+        return result;
+    }
+
+    boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    /** Completes when the mover has left both stores. */
+    CompletableFuture<Void> stop() {
+        loop.execute(() -> end(new CancellationException()));
+        return ended;
     }
 
     private void begin() {
         if (!over) {
-            MoveAttempt begun = new MoveAttempt(move, loop, random.nextLong());
+            MoveAttempt begun = new MoveAttempt(move, loop, random.nextLong(), () -> sourceClosed = true);
             attempt = begun;
             begun.run()
-                    .whenComplete((made, failure) -> loop.execute(() -> {
+                    .whenComplete((names, failure) -> loop.execute(() -> {
                         if (failure == null) {
-                            succeeded(made);
+                            arrived(names);
+                            begun.release().whenComplete((released, unused) -> loop.execute(this::drain));
                         } else {
                             failed(begun, Causes.unwrap(failure));
                         }
@@ -66,64 +107,114 @@ public final class Mover {
         }
     }
 
-    private void succeeded(Optional<MoveRecord> made) {
-        made.ifPresent(arrival -> LOG.info(
+    private void arrived(List<NameMove> names) {
+        arrived = true;
+        madeNow = !names.isEmpty();
+        failures = 0;
+        names.forEach(name -> LOG.info(
                 "election-moved election={} move={} from={} tokens-above={}",
-                LogText.word(move.election()),
+                LogText.word(name.target().name()),
                 LogText.word(move.name()),
-                LogText.word(move.formerName()),
-                arrival.floor()));
-        end(made.isPresent(), null);
+                LogText.word(name.source().name()),
+                name.arrival().floor()));
     }
 
     private void failed(MoveAttempt failed, Throwable failure) {
         boolean passing = failure instanceof StoreException || failure instanceof TermEndedException;
         if (over || !passing) {
-            end(false, failure);
+            end(failure);
             return;
         }
-        if (failures == 0) {
+        long pauseNanos = pauseAfter(failure, 0);
+        failed.release().whenComplete((released, unused) -> loop.execute(() -> loop.schedule(pauseNanos, this::begin)));
+    }
+
+    /** @param ordinary how many failures pass without a warning */
+    private long pauseAfter(Throwable failure, int ordinary) {
+        if (failures == ordinary) {
             LOG.warn(
                     "move-is-repeated election={} move={} cause=\"{}\"",
-                    LogText.word(move.election()),
+                    LogText.word(move.elections()),
                     LogText.word(move.name()),
                     LogText.escaped(Causes.describe(failure)));
         }
         lastFailure = failure;
-        long pauseNanos = PAUSES.pause(failures++, random).toNanos();
-        failed.release().whenComplete((released, unused) -> loop.execute(() -> loop.schedule(pauseNanos, this::begin)));
+        return PAUSES.pause(failures++, random).toNanos();
+    }
+
+    private void drain() {
+        if (over || move.sourceStore().isClosed() || move.targetStore().isClosed()) {
+            end(null);
+            return;
+        }
+        drain.round()
+                .whenComplete((drained, failure) -> loop.execute(() -> {
+                    if (failure == null && drained) {
+                        end(null);
+                        return;
+                    }
+                    if (++rounds == ROUNDS_IF_FOLLOWED && move.isFollowed()) {
+                        returnWhileDraining(LOG::info);
+                    }
+                    // Another process that drains too makes a write fail now and then.
+                    loop.schedule(
+                            failure == null
+                                    ? ROUNDS.pause(rounds, random).toNanos()
+                                    : pauseAfter(Causes.unwrap(failure), 3),
+                            this::drain);
+                }));
+    }
+
+    private void returnWhileDraining(BiConsumer<String, Object[]> log) {
+        if (!result.isDone()) {
+            log.accept("move-awaits-holders move={} held={} remedy=\"{}\"", new Object[] {
+                LogText.word(move.name()),
+                LogText.word(drain.describe()),
+                "keep the former store until they have finished there; if this process ends first, make the move again"
+            });
+            move.target().workers().execute(() -> result.complete(madeNow));
+        }
     }
 
     private void timedOut() {
+        if (arrived) {
+            returnWhileDraining(LOG::warn);
+            return;
+        }
         List<String> awaited = attempt == null ? List.of() : attempt.awaited();
-        String why = "a store does not answer, or the partitions have not drained";
+        String why = "a store does not answer";
         if (!awaited.isEmpty()) {
             why = "it has not got its turn in " + String.join(" and ", awaited)
-                    + ", whose leader is still at work or whose store does not answer";
+                    + ", whose holder is still at work or whose store does not answer";
         } else if (lastFailure != null) {
             why = Causes.describe(lastFailure);
         }
         end(
-                false,
-                new StoreException("move '" + move.name() + "' of election " + move.election() + " was not done within "
-                        + move.timeout() + ": " + why + "; make it again, with a longer timeout if a run takes longer,"
-                        + " and without the old store if that is lost"));
+                new StoreException(
+                        "move '" + move.name() + "' of " + move.elections() + " was not done within "
+                                + move.timeout() + ": " + why
+                                + (sourceClosed
+                                        ? "; the old store may be closed already, so"
+                                        : "; this attempt has changed nothing, so")
+                                + " make the move again, with a longer timeout if a run takes longer, and without the old store if that is lost"));
     }
 
     /** The caller learns the result when the elections are released. */
-    private void end(boolean made, @Nullable Throwable failure) {
+    private void end(@Nullable Throwable failure) {
         if (over) {
             return;
         }
         over = true;
         CompletableFuture<Void> released = attempt == null ? CompletableFuture.allOf() : attempt.release();
-        released.whenComplete((done, unused) -> move.target().workers().execute(() -> {
-            runtime.endLoop(loop);
-            if (failure == null) {
-                result.complete(made);
-            } else {
-                result.completeExceptionally(failure);
-            }
-        }));
+        CompletableFuture.allOf(released, drain.close())
+                .whenComplete((done, unused) -> move.target().workers().execute(() -> {
+                    runtime.endLoop(loop);
+                    ended.complete(null);
+                    if (failure == null) {
+                        result.complete(madeNow);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                }));
     }
 }

@@ -1,6 +1,9 @@
 package io.mandate.election.internal.origin;
 
 import io.mandate.election.internal.TermOrigin;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,11 +16,17 @@ import java.util.Optional;
  *
  * @param floor is above all tokens before the move, and so orders moves
  * @param arrival empty if the election has left
+ * @param departure empty if the election has arrived, or if 0.0.4 has taken it away
  * @param name that of the move
  * @param earlierNames those of the earlier moves to this store, the latest first; none of them is made again
  */
 public record MoveRecord(
-        String election, long floor, Optional<Arrival> arrival, String name, List<String> earlierNames) {
+        String election,
+        long floor,
+        Optional<Arrival> arrival,
+        Optional<Departure> departure,
+        String name,
+        List<String> earlierNames) {
     /** Of moves, and of former elections. A deployment that is so many moves old does not run any more. */
     public static final int NAMES_MAX = 16;
 
@@ -31,6 +40,19 @@ public record MoveRecord(
      * @param spread whether the elections below the name have the lead, or the election itself
      */
     public record Arrival(int counter, long offset, long lead, boolean spread, List<String> formerElections) {}
+
+    /**
+     * What a process that knows both stores needs until the election has arrived in the other store.
+     *
+     * @param transit the id of the {@link TransitRecord} in the other store
+     * @param before the text of the record that this one has replaced; empty if there was none
+     */
+    public record Departure(long transit, String before) {}
+
+    /** Whether the election has left for the store that has the transit with this id. */
+    public boolean hasLeftFor(long transit) {
+        return departure.filter(left -> left.transit == transit).isPresent();
+    }
 
     /** The names of the moves that have brought the election here, the latest first. */
     public List<String> arrivals() {
@@ -64,16 +86,17 @@ public record MoveRecord(
                     + (here.spread ? "spread" : "together"));
             here.formerElections.forEach(former -> lines.add("former\t" + former));
         });
+        departure.ifPresent(left -> lines.add(
+                "departure\t" + left.transit + "\t" + URLEncoder.encode(left.before, StandardCharsets.UTF_8)));
         return String.join("\n", lines);
     }
 
     /** Parses {@link #text}; empty for any other text. */
     public static Optional<MoveRecord> parse(String text) {
-        Map<String, List<String>> byWord = new HashMap<>();
-        for (String line : text.split("\n", -1)) {
-            List<String> fields = List.of(line.split("\t", -1));
-            byWord.computeIfAbsent(fields.get(0), word -> new ArrayList<>()).addAll(fields.subList(1, fields.size()));
+        if (!text.startsWith(FORMAT + "\n")) {
+            return Optional.empty();
         }
+        Map<String, List<String>> byWord = fieldsByWord(text);
         try {
             List<String> move = byWord.getOrDefault("move", List.of());
             Optional<Arrival> arrival = Optional.ofNullable(byWord.get("arrival"))
@@ -83,13 +106,26 @@ public record MoveRecord(
                             number(fields.get(2), Long.MAX_VALUE),
                             fields.get(3).equals("spread"),
                             byWord.getOrDefault("former", List.of())));
+            Optional<Departure> departure = Optional.ofNullable(byWord.get("departure"))
+                    .map(fields -> new Departure(
+                            number(fields.get(0), Long.MAX_VALUE),
+                            URLDecoder.decode(fields.get(1), StandardCharsets.UTF_8)));
             List<String> earlier = byWord.getOrDefault("earlier", List.of());
             return Optional.of(new MoveRecord(
-                            move.get(0), number(move.get(1), Long.MAX_VALUE), arrival, move.get(2), earlier))
-                    .filter(record -> text.startsWith(FORMAT + "\n"));
-        } catch (IndexOutOfBoundsException | NumberFormatException foreign) {
+                    move.get(0), number(move.get(1), Long.MAX_VALUE), arrival, departure, move.get(2), earlier));
+        } catch (IndexOutOfBoundsException | IllegalArgumentException foreign) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the fields of all lines that begin with the same word, in their order. */
+    static Map<String, List<String>> fieldsByWord(String text) {
+        Map<String, List<String>> byWord = new HashMap<>();
+        for (String line : text.split("\n", -1)) {
+            List<String> fields = List.of(line.split("\t", -1));
+            byWord.computeIfAbsent(fields.get(0), word -> new ArrayList<>()).addAll(fields.subList(1, fields.size()));
+        }
+        return byWord;
     }
 
     static long number(String text, long max) {

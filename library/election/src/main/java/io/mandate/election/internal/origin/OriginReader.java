@@ -1,5 +1,6 @@
 package io.mandate.election.internal.origin;
 
+import io.mandate.election.internal.time.Moment;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
@@ -8,7 +9,8 @@ import io.mandate.election.store.LeaseStore;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,18 +28,21 @@ public final class OriginReader {
     /** A try for a term follows a look that has succeeded, so an outage does not use them up. */
     private static final int TRIES_MAX = 5;
 
-    /** How old the origins of a lock's term may be. A lock can be taken thousands of times in a second. */
-    private static final long RECENT_NANOS = 1_000_000_000;
+    /**
+     * How old the origins of a lock's term may be, because a lock can be taken thousands of times in a second. A move
+     * waits this long between closing its source and opening its target.
+     */
+    public static final long RECENT_NANOS = 1_000_000_000;
 
     /** How often a store is asked that has never answered. */
     private static final long REFUSED_NANOS = 60_000_000_000L;
 
     private final LeaseStore store;
-    private final LongSupplier monotonicNanos;
+    private final Supplier<Moment> clocks;
 
     private Origins known = Origins.UNKNOWN;
     /** When the last request was sent whose result stands; null before the first. */
-    private @Nullable Long askedNanos;
+    private @Nullable Moment asked;
 
     private int failures;
     private int failedCreations;
@@ -47,23 +52,34 @@ public final class OriginReader {
     /** For those that came while a request was under way, and need a later one. */
     private @Nullable CompletableFuture<Optional<Origins>> next;
 
+    /** A reader that goes by the machine's clocks. */
+    public OriginReader(LeaseStore store) {
+        this(store, () -> new Moment(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis())));
+    }
+
     /** @param store does not throw */
-    public OriginReader(LeaseStore store, LongSupplier monotonicNanos) {
+    public OriginReader(LeaseStore store, Supplier<Moment> clocks) {
         this.store = store;
-        this.monotonicNanos = monotonicNanos;
+        this.clocks = clocks;
     }
 
     /**
      * Returns the origins for a term that is about to begin, and gives the store's counter an id if it has none.
      *
-     * @param ofLock whether the request may have begun a second ago; otherwise it begins after this call
+     * @param ofLock whether the request may have begun a second ago, unless the lock is being moved; otherwise the
+     *     request begins after this call
      * @param creation that of the term's key
      * @return empty if the caller should try again
      */
-    public CompletionStage<Optional<Origins>> forTerm(boolean ofLock, long creation, long random) {
-        return notOlderThan(ofLock ? RECENT_NANOS : 0, true)
+    public CompletionStage<Optional<Origins>> forTerm(String election, boolean ofLock, long creation, long random) {
+        return notOlderThan(ofLock && known().isAtRest(election) ? RECENT_NANOS : 0, true)
                 .thenCompose(read -> read.map(found -> withCounter(found, creation, random))
                         .orElseGet(() -> CompletableFuture.completedFuture(read)));
+    }
+
+    /** As {@link #forTerm}, for a term of a mover. It writes to no resource, so the store needs no counter for it. */
+    public CompletionStage<Optional<Origins>> forMover() {
+        return notOlderThan(0, true);
     }
 
     /** Returns the origins for a caller that only reports a token: after a failure, those that were read before. */
@@ -84,7 +100,7 @@ public final class OriginReader {
         CompletableFuture<Optional<Origins>> result;
         synchronized (this) {
             long ageMax = failures >= TRIES_MAX && !everRead ? REFUSED_NANOS : nanos;
-            if (askedNanos != null && monotonicNanos.getAsLong() - askedNanos < ageMax) {
+            if (asked != null && ageOf(asked) < ageMax) {
                 return CompletableFuture.completedFuture(Optional.of(known));
             }
             if (next == null) {
@@ -95,6 +111,12 @@ public final class OriginReader {
         }
         readIfAwaited();
         return result.copy();
+    }
+
+    /** By both clocks, because the monotonic one may stand still while the machine is suspended. */
+    private long ageOf(Moment request) {
+        Moment now = clocks.get();
+        return Math.max(now.nanosSince(request), now.wallNanos() - request.wallNanos());
     }
 
     private void readIfAwaited() {
@@ -110,15 +132,15 @@ public final class OriginReader {
             next = null;
             nextIsForTerm = false;
         }
-        long sentNanos = monotonicNanos.getAsLong();
+        Moment sent = clocks.get();
         Origins.read(store).whenComplete((found, failure) -> {
-            awaited.complete(settle(sentNanos, forTerm, found, failure));
+            awaited.complete(settle(sent, forTerm, found, failure));
             readIfAwaited();
         });
     }
 
     private synchronized Optional<Origins> settle(
-            long sentNanos, boolean forTerm, Origins found, @Nullable Throwable failure) {
+            Moment sent, boolean forTerm, Origins found, @Nullable Throwable failure) {
         reading = false;
         if (failure == null) {
             failures = 0;
@@ -130,7 +152,7 @@ public final class OriginReader {
             }
             warn(failure);
         }
-        askedNanos = sentNanos;
+        asked = sent;
         return Optional.of(known);
     }
 
@@ -170,7 +192,9 @@ public final class OriginReader {
             return Optional.empty();
         }
         failedCreations = 0;
-        known = new Origins(named.counter(), named.since(), known.moves());
+        if (known.counter() != 0) {
+            known = new Origins(named.counter(), named.since(), known.moves(), known.transits());
+        }
         return Optional.of(named);
     }
 

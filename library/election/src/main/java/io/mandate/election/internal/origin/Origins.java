@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 /**
  * The keys below {@value #PREFIX} of one store: the id of its own counter, and the moves of its elections. They share
@@ -18,11 +19,11 @@ import java.util.function.IntSupplier;
  * @param counter the id of the store's own counter; 0 if it has none yet
  * @param since the first token of that counter
  */
-public record Origins(int counter, long since, List<MoveRecord> moves) {
+public record Origins(int counter, long since, List<MoveRecord> moves, List<TransitRecord> transits) {
     public static final String PREFIX = "mandate/origin/";
 
     /** Of a store that has not been read. */
-    public static final Origins UNKNOWN = new Origins(0, 0, List.of());
+    public static final Origins UNKNOWN = new Origins(0, 0, List.of(), List.of());
 
     static final String COUNTER_KEY = PREFIX + "counter";
 
@@ -47,6 +48,9 @@ public record Origins(int counter, long since, List<MoveRecord> moves) {
                 0,
                 values.stream()
                         .flatMap(value -> MoveRecord.parse(value).stream())
+                        .toList(),
+                values.stream()
+                        .flatMap(value -> TransitRecord.parse(value).stream())
                         .toList());
     }
 
@@ -90,7 +94,8 @@ public record Origins(int counter, long since, List<MoveRecord> moves) {
                     : new Origins(
                             (int) MoveRecord.number(fields[1], TermOrigin.TEST_COUNTER_MAX),
                             Math.min(MoveRecord.number(fields[2], Long.MAX_VALUE), entry.creation()),
-                            moves);
+                            moves,
+                            transits);
         } catch (NumberFormatException foreign) {
             return this;
         }
@@ -98,12 +103,79 @@ public record Origins(int counter, long since, List<MoveRecord> moves) {
 
     /** Returns the counter of an election: that of the last move of it or of a name above it, or else the store's. */
     public Origin of(String election) {
+        return lastMove(election)
+                .map(move -> move.originOf(election))
+                .orElseGet(() -> new Origin(counter, since, 0, List.of(), Optional.empty()));
+    }
+
+    /** Returns the last move of an election or of a name above it. */
+    Optional<MoveRecord> lastMove(String election) {
         return moves.stream()
                 .filter(move -> TermOrigin.isWithin(election, move.election()))
                 .max(Comparator.comparingLong(MoveRecord::floor)
-                        .thenComparingInt(move -> move.election().length()))
-                .map(move -> move.originOf(election))
-                .orElseGet(() -> new Origin(counter, since, 0, List.of(), Optional.empty()));
+                        .thenComparingInt(move -> move.election().length()));
+    }
+
+    /** Returns these origins as they were before the departures of a transit. */
+    Origins before(long transit) {
+        List<MoveRecord> earlier = moves.stream()
+                .flatMap(move -> move.hasLeftFor(transit)
+                        ? move.departure().flatMap(left -> MoveRecord.parse(left.before())).stream()
+                        : Stream.of(move))
+                .toList();
+        return new Origins(counter, since, earlier, transits);
+    }
+
+    /** Whether a move has taken an election from this store to the other one, under the same name. */
+    boolean hasGoneTo(Origins other, String election) {
+        return lastMove(election)
+                .filter(last -> last.arrival().isEmpty()
+                        && other.moves.stream()
+                                .anyMatch(there -> TermOrigin.isWithin(election, there.election())
+                                        && there.arrivals().contains(last.name())))
+                .isPresent();
+    }
+
+    /** Whether this is the store that a transit comes from, and the move has closed the name here. */
+    public boolean isSourceOf(TransitRecord transit) {
+        return moveOf(transit.formerName())
+                .filter(last -> last.hasLeftFor(transit.id()))
+                .isPresent();
+    }
+
+    /** Returns the transit of exactly this name. */
+    public Optional<TransitRecord> transitOf(String election) {
+        return transits.stream()
+                .filter(transit -> transit.election().equals(election))
+                .findFirst();
+    }
+
+    /** Returns the transit by which an election has arrived, if anything of that may still be held in the source. */
+    public Optional<TransitRecord> draining(String election) {
+        return lastMove(election)
+                .filter(last -> last.arrival().isPresent())
+                .flatMap(last -> transitOf(last.election())
+                        .filter(transit -> last.name().equals(transit.move())
+                                || last.name().equals(transit.unfinishedMove())))
+                .filter(transit -> !transit.held().equals(TransitRecord.Held.NONE));
+    }
+
+    /** Whether a transit has not arrived yet, or is still draining. */
+    public boolean isUnfinished(TransitRecord transit) {
+        return !wasMade(transit.election(), transit.move())
+                || draining(transit.election()).filter(transit::equals).isPresent();
+    }
+
+    /**
+     * Whether the store has had a term, the election is here, and no move of it is under way. Only then may a lock rely
+     * on recent origins.
+     */
+    boolean isAtRest(String election) {
+        return counter != 0
+                && of(election).movedAway().isEmpty()
+                && transits.stream()
+                        .noneMatch(
+                                transit -> TermOrigin.isWithin(election, transit.election()) && isUnfinished(transit));
     }
 
     /** Whether a move of this name has brought the election here, now or earlier. */

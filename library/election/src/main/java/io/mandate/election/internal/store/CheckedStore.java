@@ -96,6 +96,11 @@ public final class CheckedStore implements LeaseStore {
     }
 
     @Override
+    public CompletionStage<List<Entry>> scan(List<String> prefixes) {
+        return AdapterCall.ask(adapter, "scan", () -> adapter.scan(prefixes), CheckedStore::isComplete);
+    }
+
+    @Override
     public CompletionStage<CasResult> compareAndSet(String key, long expectedVersion, String value, long leaseId) {
         return ask("compareAndSet", () -> adapter.compareAndSet(key, expectedVersion, value, leaseId));
     }

@@ -67,6 +67,7 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     private final Scheduler loop;
     private final StoreGuarantees guarantees;
     private final PendingAnswers pending;
+    private final Records records;
     private final StoreProbe probe;
     private final Deletions deletions = new Deletions();
     private final Leases leases;
@@ -117,7 +118,7 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
                 promised.failoverSafe(),
                 true);
         this.pending = new PendingAnswers(promised.store());
-        Records records = new Records(this.store, loop);
+        this.records = new Records(this.store, loop);
         this.probe = new StoreProbe(records, random);
         this.leases = new Leases(records, deletions, loop, driftBound, random);
         this.abandoned = new AbandonedLeases(leases, records, loop);
@@ -196,6 +197,12 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
             watches.pollWithRead();
             return keys.list(prefix).thenApply(all -> all.subList(0, Math.min(limit, all.size())));
         });
+    }
+
+    @Override
+    public CompletionStage<List<Entry>> scan(List<String> prefixes) {
+        prefixes.forEach(RequestLimits::requirePrefix);
+        return ask(() -> KeyScan.of(records, loop, prefixes));
     }
 
     @Override

@@ -1,0 +1,152 @@
+package io.mandate.election.internal.move;
+
+import io.mandate.election.internal.candidate.HeldTerm;
+import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.job.JobAdmin;
+import io.mandate.election.internal.job.JobKeys;
+import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.plan.PlanKeys;
+import io.mandate.election.internal.queue.CandidateKeys;
+import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.JobRecordText;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestLimits;
+import io.mandate.election.store.StoreException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** One name in the source or in the target, as one try of a move holds and changes it. Thread-safe. */
+record Side(LeaseStore store, String name, Turns turns) {
+    /** Marks the jobs that have left. A leader of 0.0.3 knows no moves, and runs no job of a larger token. */
+    static final long TOKEN_OF_DEPARTED = Long.MAX_VALUE;
+
+    /**
+     * What was read of a side while it was held.
+     *
+     * @param creation that of a key which the move has just created in the name's queue
+     */
+    record State(Origins origins, Map<String, JobRecord> jobs, long creation, long largestToken) {}
+
+    /** Returns the election among the movers of this name. Holding the name itself would stop the callers of a lock. */
+    String movers() {
+        return Origins.PREFIX + "movers/" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    CompletionStage<HeldTerm> excludeOtherMovers() {
+        return turns.hold(store, movers());
+    }
+
+    CompletionStage<Map<String, JobRecord>> jobs() {
+        return new JobAdmin(store, name, Instant::now).records();
+    }
+
+    /** Returns the election and those of its spread jobs; none for a lock, which has neither jobs nor a history. */
+    CompletionStage<List<String>> elections() {
+        return jobs().thenCombine(
+                        store.read(TermHistory.key(name)),
+                        (jobs, history) -> Stream.concat(
+                                        Stream.of(name).filter(itself -> history.isPresent() || !jobs.isEmpty()),
+                                        jobs.entrySet().stream().map(this::electionOf))
+                                .distinct()
+                                .toList());
+    }
+
+    /** Returns the election whose leader runs a job. */
+    private String electionOf(Map.Entry<String, JobRecord> job) {
+        return JobKeys.isSpread(job.getValue().holder().election(), job.getKey())
+                ? new JobKeys(name, job.getKey()).spreadElection()
+                : name;
+    }
+
+    /** Waits for the terms of all {@link #elections}, so that no run is under way, and then reads the side. */
+    CompletionStage<State> hold() {
+        return elections()
+                .thenCompose(all -> RequestLimits.oneByOne(all, election -> turns.hold(store, election)))
+                .thenCompose(terms -> terms.isEmpty()
+                        ? probe().thenCompose(creation -> read(terms, creation))
+                        : read(terms, terms.get(0).origin().creation()));
+    }
+
+    private CompletionStage<State> read(List<HeldTerm> terms, long creation) {
+        return Origins.read(store).thenCombine(jobs(), (origins, jobs) -> {
+            long largestToken = Stream.concat(
+                            terms.stream().map(HeldTerm::token),
+                            jobs.values().stream().map(job -> job.holder().token()))
+                    .filter(token -> token != TOKEN_OF_DEPARTED)
+                    .reduce(origins.of(name).token(creation), Math::max);
+            return new State(origins, jobs, creation, largestToken);
+        });
+    }
+
+    /** Learns how far the tokens of a lock have counted, by a key beside its queue that is on the mover's lease. */
+    private CompletionStage<Long> probe() {
+        return ElectionQueue.first(store, movers()).thenCompose(mover -> {
+            turns.requireValid();
+            Entry own = mover.orElseThrow(() -> new StoreException("the key of the mover was deleted"));
+            String key = CandidateKeys.prefix(name) + "move-" + own.creation();
+            return store.compareAndSet(key, 0, "", own.leaseId()).thenCompose(result -> {
+                if (result instanceof CasResult.Written written) {
+                    long creation = written.entry().creation();
+                    return store.delete(key, creation).thenApply(deleted -> creation);
+                }
+                throw new StoreException("the store has refused the key " + key);
+            });
+        });
+    }
+
+    CompletionStage<Boolean> isWorkload() {
+        return store.read(PlanKeys.plan(name)).thenApply(Optional::isPresent);
+    }
+
+    /**
+     * Makes the members of a workload give up their partitions, which are too many to hold. A member whose key is
+     * deleted drains, and then campaigns for its name again, where it learns of the move.
+     */
+    CompletionStage<Void> dismissMembers() {
+        return isWorkload()
+                .thenCompose(workload -> workload
+                        ? store.list(PlanKeys.members(name), LeaseStore.LIST_MAX)
+                        : CompletableFuture.completedFuture(List.<Entry>of()))
+                .thenCompose(members -> Steps.forEach(
+                        members.stream().filter(Side::isMember).toList(),
+                        member -> store.delete(member.key(), member.creation())));
+    }
+
+    private static boolean isMember(Entry entry) {
+        String key = entry.key();
+        return CandidateKeys.isCandidate(key.substring(0, key.lastIndexOf(CandidateKeys.MEMBER_END) + 1), entry);
+    }
+
+    CompletionStage<Void> put(String key, String value) {
+        return change(key, present -> Optional.of(value));
+    }
+
+    CompletionStage<Void> changeJobs(UnaryOperator<JobRecord> change) {
+        return jobs().thenCompose(jobs -> Steps.forEach(
+                jobs.keySet(),
+                job -> change(
+                        new JobKeys(name, job).record(),
+                        present -> present.map(JobRecordText::read).map(change).map(JobRecordText::write))));
+    }
+
+    /** The terms are checked between the read and the write, so a paused move cannot overwrite what came after it. */
+    private CompletionStage<Void> change(String key, UnaryOperator<Optional<String>> change) {
+        return store.read(key).thenCompose(present -> {
+            turns.requireValid();
+            return change.apply(present.map(Entry::value))
+                    .map(after -> Steps.replace(store, key, present, after))
+                    .orElseGet(Steps::none);
+        });
+    }
+}

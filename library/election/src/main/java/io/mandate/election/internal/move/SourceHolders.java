@@ -1,0 +1,213 @@
+package io.mandate.election.internal.move;
+
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.queue.CandidateKeys;
+import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.queue.TimedKeys;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestLimits;
+import io.mandate.election.store.StoreException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the locks, elections and partitions that are held below some names in the source of a move, and sees their
+ * holders finish. A holder that is still there at the second look is asked to hand over. Thread-safe.
+ */
+final class SourceHolders {
+    private static final Logger LOG = LoggerFactory.getLogger(SourceHolders.class);
+    private static final long POLL_NANOS = 200_000_000;
+    private static final int TURNS_MAX = 64;
+    private static final int NAMED_MAX = 5;
+    private static final long NOT_SEEN = -1;
+
+    /**
+     * What a search has found besides the queues.
+     *
+     * @param complete false if the store may have omitted holders
+     */
+    record Found(List<String> timedLocks, boolean complete) {}
+
+    private final MoveSettings move;
+    private final LeaseStore store;
+    private final Scheduler loop;
+
+    /** The creation of the key that was first in each queue at the first look. Later keys do not count. */
+    private final SortedMap<String, Long> holders = new TreeMap<>();
+
+    private final Map<String, Turn> asked = new TreeMap<>();
+    private CompletableFuture<Void> turnsClosed = CompletableFuture.allOf();
+    private boolean closed;
+
+    SourceHolders(MoveSettings move, Scheduler loop) {
+        this.move = move;
+        this.store = move.sourceStore();
+        this.loop = loop;
+    }
+
+    /** Adds all queues with these names or below them. */
+    CompletionStage<Found> find(List<String> names) {
+        List<String> prefixes = Stream.concat(
+                        names.stream().map(CandidateKeys::prefix),
+                        names.stream().filter(TimedKeys::canBeWithin).map(TimedKeys::prefix))
+                .distinct()
+                .toList();
+        Predicate<String> moved = found -> names.stream().anyMatch(name -> TermOrigin.isWithin(found, name));
+        return store.scan(prefixes)
+                .exceptionallyCompose(failure -> withoutScan(prefixes, failure))
+                .thenApply(entries -> {
+                    List<String> queues = entries.stream()
+                            .flatMap(SourceHolders::queueOf)
+                            .filter(moved)
+                            .toList();
+                    queues.forEach(this::add);
+                    boolean full = entries.size() >= LeaseStore.LIST_MAX;
+                    if (full && queues.isEmpty()) {
+                        warnOfUnseenHolders(
+                                "at least " + LeaseStore.LIST_MAX + " other keys are below the moved names");
+                    }
+                    return new Found(
+                            entries.stream()
+                                    .flatMap(entry -> TimedKeys.lockOf(entry.key()).stream())
+                                    .filter(moved)
+                                    .toList(),
+                            !full || queues.isEmpty());
+                });
+    }
+
+    private static Stream<String> queueOf(Entry entry) {
+        String election = entry.key().substring(0, entry.key().lastIndexOf('/'));
+        return Stream.of(election)
+                .filter(name -> CandidateKeys.isCandidate(name, entry) && !name.startsWith(Origins.PREFIX));
+    }
+
+    /** A store of the application's own may have been written before there were scans. */
+    private CompletionStage<List<Entry>> withoutScan(List<String> prefixes, Throwable failure) {
+        if (!(Causes.unwrap(failure) instanceof UnsupportedOperationException unsupported)) {
+            return CompletableFuture.failedStage(failure);
+        }
+        warnOfUnseenHolders(String.valueOf(unsupported.getMessage()));
+        return RequestLimits.oneByOne(prefixes, prefix -> store.list(prefix, LeaseStore.LIST_MAX))
+                .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
+    }
+
+    private void warnOfUnseenHolders(String cause) {
+        LOG.warn(
+                "move-cannot-find-holders move={} cause=\"{}\" consequence=\"{}\"",
+                LogText.word(move.name()),
+                LogText.escaped(cause),
+                "a lock below a moved name that is held now can get a second holder, whom only a guard keeps apart");
+    }
+
+    synchronized void add(String queue) {
+        holders.putIfAbsent(queue, NOT_SEEN);
+    }
+
+    synchronized void ignore(Predicate<String> queues) {
+        holders.keySet().removeIf(queues);
+    }
+
+    /** Returns the queues whose holder has not been seen to finish. */
+    synchronized List<String> remaining() {
+        return List.copyOf(holders.keySet());
+    }
+
+    /** Looks at each remaining queue once. */
+    CompletionStage<Void> look() {
+        List<String> queues = remaining();
+        List<List<String>> batches = IntStream.iterate(
+                        0, from -> from < queues.size(), from -> from + LeaseStore.BATCH_MAX)
+                .mapToObj(from -> queues.subList(from, Math.min(queues.size(), from + LeaseStore.BATCH_MAX)))
+                .toList();
+        return Steps.forEach(
+                batches,
+                batch -> ElectionQueue.firstOfEach(store, batch)
+                        .thenAccept(firsts -> IntStream.range(0, batch.size())
+                                .filter(i -> saw(batch.get(i), firsts.get(i)))
+                                .mapToObj(batch::get)
+                                .forEach(this::askToHandOver)));
+    }
+
+    /** Returns whether the holder is to be asked now. */
+    private synchronized boolean saw(String queue, Optional<Entry> first) {
+        long seen = holders.getOrDefault(queue, NOT_SEEN);
+        if (closed) {
+            throw new StoreException("the move has been given up");
+        } else if (first.isPresent() && seen == NOT_SEEN) {
+            holders.put(queue, first.get().creation());
+        } else if (first.isEmpty() || first.get().creation() != seen) {
+            holders.remove(queue);
+            endTurn(queue);
+        } else {
+            return asked.size() < TURNS_MAX && !asked.containsKey(queue);
+        }
+        return false;
+    }
+
+    /** A turn also observes the holder's lease, which some stores need to end that of a dead process. */
+    private void askToHandOver(String queue) {
+        Turn turn = Turn.ask(move.target().ofMove(store, queue));
+        turn.term().thenRun(turn::close);
+        synchronized (this) {
+            asked.put(queue, turn);
+            if (closed) {
+                endTurn(queue);
+            }
+        }
+    }
+
+    private void endTurn(String queue) {
+        Turn turn = asked.remove(queue);
+        if (turn != null) {
+            turnsClosed = CompletableFuture.allOf(turnsClosed, turn.close());
+        }
+    }
+
+    /** Completes when no holder remains. */
+    CompletionStage<Void> awaitEnd() {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        poll(ended);
+        return ended;
+    }
+
+    private void poll(CompletableFuture<Void> ended) {
+        look().whenComplete((looked, failure) -> {
+            if (failure != null) {
+                ended.completeExceptionally(failure);
+            } else if (remaining().isEmpty()) {
+                ended.complete(null);
+            } else {
+                Steps.pause(loop, POLL_NANOS).thenRun(() -> poll(ended));
+            }
+        });
+    }
+
+    /** Names some of the remaining queues, for a message. */
+    List<String> awaited() {
+        return remaining().stream()
+                .limit(NAMED_MAX)
+                .map(queue -> queue + " in " + store.guarantees().store())
+                .toList();
+    }
+
+    synchronized CompletableFuture<Void> close() {
+        closed = true;
+        List.copyOf(asked.keySet()).forEach(this::endTurn);
+        return turnsClosed;
+    }
+}
