@@ -132,7 +132,6 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 .forEach(method -> {
                     interception.require(WithLock.class, name, type, method);
                     locks.check(method, type).ifPresent(lock -> lockNames.put(lock, method));
-                    candidates.addLock(locks.nameOf(method, type));
                 });
         annotated(type, AnnotatedBeans::listenerOfGain)
                 .keySet()

@@ -1,8 +1,10 @@
 package io.mandate.spring.boot;
 
+import io.mandate.election.Election;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -121,6 +123,27 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
             Thread keepAlive = new Thread(stopped::join, "mandate-keep-alive");
             keepAlive.setDaemon(false);
             keepAlive.start();
+        }
+    }
+
+    /**
+     * Makes the candidate of an election hand over and join again, with the settings that {@link Elections} gives now.
+     * The auto-configuration calls this method when the election has moved. It does not block, and has no effect unless
+     * the candidates are running.
+     *
+     * @since 0.1
+     */
+    public synchronized void rejoin(String election) {
+        ApplicationCandidate candidate = in(election);
+        Optional<Election> left = candidate.election();
+        if (isRunning()) {
+            candidate.stop().thenRun(() -> startAgain(candidate, left));
+        }
+    }
+
+    private synchronized void startAgain(ApplicationCandidate candidate, Optional<Election> left) {
+        if (isRunning() && candidate.election().equals(left)) {
+            candidate.start(elections);
         }
     }
 

@@ -45,7 +45,11 @@ public class LeaderAnnotationsConfiguration {
     WithLockAdvisor withLockAdvisor(
             ObjectProvider<Elections> elections, ConfigurableListableBeanFactory beans, Environment environment) {
         return new WithLockAdvisor(
-                elections, new AnnotationTexts(beans), new Calls(beans, BehaveLike.releasesAtReturn(environment)));
+                elections,
+                name -> beans.getBeanProvider(ApplicationCandidates.class)
+                        .ifAvailable(candidates -> candidates.addLock(name)),
+                new AnnotationTexts(beans),
+                new Calls(beans, BehaveLike.releasesAtReturn(environment)));
     }
 
     @Bean

@@ -3,6 +3,7 @@ package io.mandate.spring.boot;
 import io.mandate.election.DistributedLock;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.LockHandle;
+import io.mandate.election.LockMovedException;
 import io.mandate.election.Term;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.spring.boot.internal.EarlierReads;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -49,11 +51,14 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
     private final Calls calls;
     private final Supplier<Elections> elections;
+    private final Consumer<String> names;
     private final AnnotationTexts texts;
     private final Map<MethodClassKey, Lock> locks = new ConcurrentHashMap<>();
 
-    WithLockAdvisor(ObjectProvider<Elections> elections, AnnotationTexts texts, Calls calls) {
+    /** @param names receives the name in each annotation before its first lock is built */
+    WithLockAdvisor(ObjectProvider<Elections> elections, Consumer<String> names, AnnotationTexts texts, Calls calls) {
         this.calls = calls;
+        this.names = names;
         this.elections = SingletonSupplier.of(elections::getObject);
         this.texts = texts;
         setAdvice((MethodInterceptor) this::invoke);
@@ -90,17 +95,13 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
         }
     }
 
-    /** The name in the annotation of a method that was checked. */
-    String nameOf(Method method, Class<?> type) {
-        return lock(method, type).name;
-    }
-
     private Lock lock(Method called, Class<?> type) {
         MethodClassKey key = new MethodClassKey(called, type);
         Lock known = locks.get(key);
         if (known == null) {
             known = parse(
                     AopUtils.getMostSpecificMethod(called, type), Objects.requireNonNull(annotation(called, type)));
+            names.accept(known.name);
             locks.put(key, known);
         }
         return known;
@@ -182,6 +183,11 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
                 transactions.lock(key, lock.timeout, timeout -> acquire(lock, opened, key, timeout));
         return admitted.handle((admission, failure) -> {
             if (failure != null) {
+                if (Causes.unwrap(failure) instanceof LockMovedException moved) {
+                    throw new LockNotAcquiredException(
+                            ClassUtils.getQualifiedMethodName(lock.method) + " did not get the " + moved.getMessage(),
+                            moved);
+                }
                 throw new LockNotAcquiredException(
                         ClassUtils.getQualifiedMethodName(lock.method) + " did not get the lock " + name + " within "
                                 + lock.timeout

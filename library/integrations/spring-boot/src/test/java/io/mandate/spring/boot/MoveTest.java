@@ -5,29 +5,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Election;
+import io.mandate.election.Leadership;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Term;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -35,6 +49,22 @@ import org.springframework.transaction.annotation.Transactional;
 @Tag("integration")
 class MoveTest {
     private static final long PERIOD_MILLIS = 200;
+    private static final String PLAIN = "mandate.enabled=true";
+    private static final String MOVING =
+            "mandate.store.jdbc.table=elections mandate.move.from.jdbc.table=mandate mandate.move.name=first";
+
+    static class Mails {
+        @SchedulerLock(name = "${mails.lock:mails}")
+        public void send() {}
+    }
+
+    /** Makes a locked call while the beans are created, long before the move. */
+    record EarlyCall(long token) {
+        @Autowired
+        EarlyCall(Billing billing) {
+            this(billing.ship(7));
+        }
+    }
 
     @EnableTransactionManagement
     static class Billing {
@@ -78,7 +108,7 @@ class MoveTest {
         started.forEach(AnnotationConfigApplicationContext::close);
     }
 
-    private AnnotationConfigApplicationContext start(String name, String properties) {
+    private AnnotationConfigApplicationContext start(String name, String properties, Class<?>... beans) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         TestPropertyValues.of("spring.application.name=shop", "mandate.candidate=" + name, "mandate.move.timeout=1m")
                 .and(properties.split(" "))
@@ -86,6 +116,7 @@ class MoveTest {
         context.registerBean(DataSource.class, () -> database);
         context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database));
         context.register(Billing.class, AopAutoConfiguration.class, MandateAutoConfiguration.class);
+        Stream.of(beans).forEach(context::register);
         context.refresh();
         started.add(context);
         return context;
@@ -144,5 +175,102 @@ class MoveTest {
                 .hasStackTraceContaining("Set mandate.move.name");
         assertThatThrownBy(() -> start("a", "mandate.move.name=first mandate.move.from.ulr=x"))
                 .hasStackTraceContaining("mandate.move.from.ulr");
+    }
+
+    @Test
+    void anInstanceThatKnowsTheNextStoreTakesItsLocksAndRunsItsJobsThere() {
+        AnnotationConfigApplicationContext old = start("old", "mandate.move.to.jdbc.table=elections");
+        awaitWritesOf("old");
+
+        AnnotationConfigApplicationContext next = start("new", MOVING);
+        long ofNew = next.getBean(Billing.class).ship(7);
+        next.close();
+
+        assertThat(old.getBean(Billing.class).ship(7)).isGreaterThan(ofNew);
+        assertThat(health(old)).startsWith("UP");
+        jdbc.update("UPDATE invoice SET writer = 'earlier'");
+        awaitWritesOf("old");
+        assertThat(jdbc.queryForList("SELECT slot FROM invoice", Long.class)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anInstanceThatIsLeftBehindNamesTheMoveInItsCallsAndItsHealth() {
+        AnnotationConfigApplicationContext old = start("old", PLAIN);
+        Lock ofRegistry = old.getBean(LockRegistry.class).obtain("7");
+
+        start("new", MOVING);
+
+        assertThatThrownBy(() -> old.getBean(Billing.class).ship(7))
+                .isInstanceOf(LockNotAcquiredException.class)
+                .hasMessageContaining("move 'first'");
+        Stream.<ThrowingCallable>of(ofRegistry::lock, ofRegistry::tryLock, ofRegistry::lockInterruptibly)
+                .forEach(call -> assertThatThrownBy(call)
+                        .isInstanceOf(CannotAcquireLockException.class)
+                        .hasMessageContaining("move 'first'"));
+        assertThat(health(old)).startsWith("DOWN").contains("move 'first'");
+    }
+
+    @Test
+    void aStartWhoseMoveTimesOutLeavesTheLocksWhereTheyWere() {
+        AnnotationConfigApplicationContext old = start("old", PLAIN);
+        try (Election export = old.getBean(Elections.class).named("zip").join();
+                Leadership busy = export.lead().join()) {
+            eventually("the term's history", () -> export.history().join(), terms -> !terms.isEmpty());
+
+            assertThatThrownBy(() -> start("new", MOVING + " mandate.move.also=parcel,zip mandate.move.timeout=2s"))
+                    .hasStackTraceContaining("changed nothing");
+
+            assertThat(old.getBean(Billing.class).ship(7)).isLessThan(Integer.MAX_VALUE);
+            assertThat(busy.term().remaining()).isPositive();
+        }
+    }
+
+    @Test
+    void aLockedCallBeforeTheMoveIsMadeInTheFormerStore() {
+        long ofOld = start("old", PLAIN).getBean(Billing.class).ship(7);
+
+        assertThat(start("new", MOVING, EarlyCall.class)
+                        .getBean(EarlyCall.class)
+                        .token())
+                .isEqualTo(ofOld + 1);
+    }
+
+    @Test
+    void theLocksOfShedLockAndOfTheRegistryStayHeld() {
+        AnnotationConfigApplicationContext old = start("old", PLAIN, Mails.class);
+        shedLock(old, "mails").orElseThrow().unlock();
+        Lock held = old.getBean(LockRegistry.class).obtain("7");
+        held.lock();
+
+        AnnotationConfigApplicationContext next = start("new", MOVING, Mails.class);
+
+        assertThat(shedLock(next, "mails")).isEmpty();
+        assertThat(shedLock(old, "of another application")).isPresent();
+        Lock wanted = next.getBean(LockRegistry.class).obtain("7");
+        assertThat(wanted.tryLock()).isFalse();
+        held.unlock();
+        assertThat(wanted.tryLock()).isTrue();
+        wanted.unlock();
+    }
+
+    @Test
+    void anExceptedNameStaysInTheFormerStore() {
+        Lock ofOld = start("old", PLAIN).getBean(LockRegistry.class).obtain("7");
+
+        start("new", MOVING + " mandate.move.except=locks");
+
+        assertThat(ofOld.tryLock()).isTrue();
+        ofOld.unlock();
+    }
+
+    private static Optional<SimpleLock> shedLock(AnnotationConfigApplicationContext context, String name) {
+        return context.getBean(LockProvider.class)
+                .lock(new LockConfiguration(Instant.now(), name, Duration.ofHours(2), Duration.ofHours(1)));
+    }
+
+    /** By reflection, because the type of the indicator depends on the version of Spring Boot. */
+    private static String health(AnnotationConfigApplicationContext context) {
+        Object health = ReflectionTestUtils.invokeMethod(context.getBean("mandateHealthIndicator"), "health");
+        return String.valueOf(health);
     }
 }

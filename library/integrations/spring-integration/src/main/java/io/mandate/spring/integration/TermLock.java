@@ -3,6 +3,7 @@ package io.mandate.spring.integration;
 import io.mandate.election.CandidateClosedException;
 import io.mandate.election.DistributedLock;
 import io.mandate.election.LockHandle;
+import io.mandate.election.LockMovedException;
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
 import java.time.Duration;
@@ -26,7 +27,8 @@ import org.springframework.dao.CannotAcquireLockException;
  * pause, so pass its {@link #term} to a guard.
  *
  * <p>If a thread acquires a lost lock again before unlocking it, the call throws
- * {@link io.mandate.election.TermEndedException}. This class is thread-safe.
+ * {@link io.mandate.election.TermEndedException}. If the lock has moved to a store that this process does not follow,
+ * every acquisition throws {@link CannotAcquireLockException}. This class is thread-safe.
  */
 public final class TermLock implements Lock {
     private static final long ANSWER_SECONDS_MAX = 10;
@@ -67,6 +69,7 @@ public final class TermLock implements Lock {
             try (DistributedLock lock = locks.get()) {
                 hold(lock.acquireAsync().join());
             } catch (CancellationException closed) {
+                requireNotMoved(closed);
                 throw storeClosed(closed);
             }
         }
@@ -93,6 +96,7 @@ public final class TermLock implements Lock {
             hold(whileStoreAnswers(lock.tryAcquireAsync()));
             return true;
         } catch (CancellationException taken) {
+            requireNotMoved(taken);
             return false;
         } catch (CompletionException late) {
             throw new CannotAcquireLockException(
@@ -151,6 +155,8 @@ public final class TermLock implements Lock {
             Optional<LockHandle> handle = lock.tryAcquire(Duration.ofNanos(unit.toNanos(time)));
             handle.ifPresent(this::hold);
             return handle.isPresent();
+        } catch (LockMovedException moved) {
+            throw new CannotAcquireLockException(moved.getMessage(), moved);
         } catch (CandidateClosedException closed) {
             throw storeClosed(closed);
         } finally {
@@ -185,6 +191,14 @@ public final class TermLock implements Lock {
     @Override
     public Condition newCondition() {
         throw new UnsupportedOperationException("a lock in a store has no conditions");
+    }
+
+    private static void requireNotMoved(CancellationException cancelled) {
+        try {
+            LockMovedException.rethrowFrom(cancelled);
+        } catch (LockMovedException moved) {
+            throw new CannotAcquireLockException(moved.getMessage(), moved);
+        }
     }
 
     private CannotAcquireLockException storeClosed(RuntimeException cause) {

@@ -17,7 +17,7 @@ import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -27,16 +27,15 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -55,7 +54,12 @@ import org.springframework.util.ClassUtils;
  */
 @AutoConfiguration
 @EnableConfigurationProperties({MandateProperties.class, MoveProperties.class})
-@Import({StoreConfiguration.class, LeaderAnnotationsConfiguration.class, ActuatorConfiguration.class})
+@Import({
+    StoreConfiguration.class,
+    MoveConfiguration.class,
+    LeaderAnnotationsConfiguration.class,
+    ActuatorConfiguration.class
+})
 public class MandateAutoConfiguration {
     private static final String THREADS = "mandate-task-";
 
@@ -66,12 +70,15 @@ public class MandateAutoConfiguration {
     }
 
     /**
-     * Takes the store, so that it runs before that is closed. Does not wait for ever: work may have called
+     * Depends on the stores, so that it runs before they are closed. Does not wait for ever: work may have called
      * {@code System.exit}.
      */
     @Bean
     @Lazy(false)
-    DisposableBean mandateRuntimeShutdown(ElectionRuntime runtime, LeaseStore store, Environment environment) {
+    DisposableBean mandateRuntimeShutdown(
+            ElectionRuntime runtime, LeaseStore store, Environment environment, ConfigurableListableBeanFactory beans) {
+        beans.registerDependentBean("mandateNextStore", "mandateRuntimeShutdown");
+        beans.registerDependentBean("mandateMove", "mandateRuntimeShutdown");
         return () -> runtime.closeAsync().get(stopTimeout(environment).toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -98,6 +105,8 @@ public class MandateAutoConfiguration {
             ElectionRuntime runtime,
             MandateProperties properties,
             UnusedElections unused,
+            ObjectProvider<MoveAtStart> moves,
+            ObjectProvider<NextStore> nextStores,
             ApplicationContext context) {
         MandateProperties.refuseUnknown(context.getEnvironment());
         PropertyWarnings.log(context);
@@ -106,10 +115,13 @@ public class MandateAutoConfiguration {
                 ? new VirtualThreadTaskExecutor(THREADS)
                 : Frameworks.workers(runtime);
         Executor withClasses = task -> threads.execute(() -> runWith(context.getClassLoader(), task));
+        Optional<MoveAtStart> move = Optional.ofNullable(moves.getIfAvailable());
+        Optional<NextStore> next = Optional.ofNullable(nextStores.getIfAvailable());
         return name -> {
             unused.used(name);
+            move.ifPresent(MoveAtStart::beforeUse);
             return properties
-                    .describe(store, name)
+                    .describe(next.map(other -> other.storeOf(name)).orElse(store), name)
                     .runtime(runtime)
                     .executor(withClasses)
                     .shutdownHook(false);
@@ -127,38 +139,18 @@ public class MandateAutoConfiguration {
 
     @Bean
     ApplicationCandidates mandateCandidates(
-            Elections elections, MandateProperties properties, ApplicationContext context) {
-        return new ApplicationCandidates(
+            Elections elections,
+            MandateProperties properties,
+            ObjectProvider<NextStore> next,
+            ApplicationContext context) {
+        ApplicationCandidates candidates = new ApplicationCandidates(
                 elections,
-                defaultElection(properties, context.getEnvironment()),
+                properties.defaultElection(context.getEnvironment()),
                 stopTimeout(context.getEnvironment()),
                 context,
                 properties.enabled());
-    }
-
-    @Bean
-    @ConditionalOnProperty(name = "mandate.enabled", matchIfMissing = true)
-    MoveAtStart mandateMove(
-            MoveProperties move,
-            MandateProperties properties,
-            JobProperties jobs,
-            Elections elections,
-            ObjectProvider<ApplicationCandidates> candidates,
-            ObjectProvider<DataSource> dataSources,
-            ConfigurableApplicationContext context) {
-        Environment environment = context.getEnvironment();
-        return new MoveAtStart(
-                move,
-                elections,
-                candidates::getObject,
-                defaultElection(properties, environment),
-                jobs.spread(),
-                from -> StoreConfiguration.openFormer(from, dataSources, environment, context.getBeanFactory()));
-    }
-
-    private static String defaultElection(MandateProperties properties, Environment environment) {
-        return Objects.requireNonNullElse(
-                properties.election(), environment.getProperty("spring.application.name", ""));
+        next.ifAvailable(store -> store.takeAlong(candidates));
+        return candidates;
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -216,7 +208,7 @@ public class MandateAutoConfiguration {
         @ConditionalOnMissingBean(LockRegistry.class)
         MandateLockRegistry mandateLockRegistry(Elections elections) {
             try {
-                return new MandateLockRegistry(() -> elections.named("locks"), "locks");
+                return new MandateLockRegistry(() -> elections.named(MovedNames.REGISTRY), MovedNames.REGISTRY);
             } catch (IllegalArgumentException refused) {
                 throw new MandateConfigurationException(refused, "Correct the properties mandate.* of the locks.");
             }

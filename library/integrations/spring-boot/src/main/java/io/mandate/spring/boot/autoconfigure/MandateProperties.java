@@ -98,6 +98,11 @@ public record MandateProperties(
                 .priority(Objects.requireNonNullElse(own.priority, priority));
     }
 
+    /** Returns the name of the default election; empty if there is none. */
+    String defaultElection(Environment environment) {
+        return Objects.requireNonNullElse(election, environment.getProperty("spring.application.name", ""));
+    }
+
     /** With a misspelt name an instance would lead another election. The other prefixes check themselves. */
     static void refuseUnknown(Environment environment) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();

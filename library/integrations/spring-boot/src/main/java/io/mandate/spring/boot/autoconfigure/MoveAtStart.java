@@ -1,62 +1,92 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.ElectionMove;
+import io.mandate.election.MoveFollower;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
-import io.mandate.spring.boot.ApplicationCandidate;
-import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.MandateConfigurationException;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
 /**
  * Makes the move of {@link MoveProperties} just before the candidates begin. The rest of the start is over by then, so
- * the elections are without a leader only for a moment.
+ * the elections are without a leader only for a moment. Listeners and the web server start earlier, so the locks follow
+ * the move from their first use until it is complete. Thread-safe.
  */
-final class MoveAtStart implements SmartLifecycle {
+final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     private final MoveProperties properties;
+    private final MovedNames names;
     private final Elections elections;
-    private final Supplier<ApplicationCandidates> candidates;
-    private final String defaultElection;
     private final boolean spread;
     private final Function<StoreProperties, LeaseStore> stores;
+
+    /** The declared names that the follower was last made for. */
+    private final AtomicReference<@Nullable Set<String>> examined = new AtomicReference<>();
+
+    private @Nullable LeaseStore former;
+    private @Nullable MoveFollower follower;
+    private CompletableFuture<Void> followersClosed = CompletableFuture.allOf();
+    private volatile boolean starting = true;
     private volatile boolean running;
 
-    /**
-     * @param candidates no dependency of this bean, or Spring would start them first
-     * @param stores opens the former store
-     */
+    /** @param stores opens the former store */
     MoveAtStart(
             MoveProperties properties,
+            MovedNames names,
             Elections elections,
-            Supplier<ApplicationCandidates> candidates,
-            String defaultElection,
             boolean spread,
             Function<StoreProperties, LeaseStore> stores) {
+        if (properties.name() == null && (properties.from() != null || properties.formerElection() != null)) {
+            throw new MandateConfigurationException(
+                    "The move has no name.", "Set mandate.move.name, as to today's date, the same for all instances.");
+        }
         this.properties = properties;
+        this.names = names;
         this.elections = elections;
-        this.candidates = candidates;
-        this.defaultElection = defaultElection;
         this.spread = spread;
         this.stores = stores;
     }
 
+    /** Called before each lock is built. Follows the move for the names that are known by now. */
+    void beforeUse() {
+        if (starting && properties.from() != null) {
+            Set<String> declared = names.declared();
+            if (!declared.isEmpty() && !declared.equals(examined.getAndSet(declared))) {
+                ifDue(this::follow);
+            }
+        }
+    }
+
     @Override
     public void start() {
+        starting = false;
+        ifDue(move -> {
+            follow(move);
+            move.run();
+        });
+        closeWhenComplete();
+        running = true;
+    }
+
+    private interface Action {
+        void with(ElectionMove move) throws InterruptedException;
+    }
+
+    private void ifDue(Action action) {
         String name = properties.name();
-        if (name == null && (properties.from() != null || properties.formerElection() != null)) {
-            throw new MandateConfigurationException(
-                    "The move has no name.", "Set mandate.move.name, as to today's date, the same for all instances.");
-        }
+        boolean onlyAnnounced =
+                properties.to() != null && properties.from() == null && properties.formerElection() == null;
         try {
-            if (name != null) {
-                make(due(name));
+            NavigableSet<String> due = name == null || onlyAnnounced ? new TreeSet<>() : due(name);
+            if (name != null && !due.isEmpty()) {
+                action.with(describe(name, due));
             }
         } catch (IllegalArgumentException | StoreException failed) {
             throw new MandateConfigurationException(failed, "Check the properties mandate.move.*, and start again.");
@@ -64,48 +94,71 @@ final class MoveAtStart implements SmartLifecycle {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the move " + name + " was interrupted", interrupted);
         }
-        running = true;
     }
 
-    /** The elections of jobs come last, so that they are without a leader for the shortest time. */
-    private Set<String> names() {
-        Set<String> names = new LinkedHashSet<>(properties.also());
-        if (properties.formerElection() != null && properties.from() == null) {
-            // A rename leaves the other elections and the locks as they are.
-            names.add(defaultElection);
-        } else {
-            names.addAll(candidates.get().lockNames());
-            candidates.get().all().stream().map(ApplicationCandidate::name).forEach(names::add);
+    /**
+     * The integrations' locks alone make no move due: 0.0.4 has moved without them, and its former store may be gone.
+     */
+    private NavigableSet<String> due(String name) throws InterruptedException {
+        NavigableSet<String> all = names.declared();
+        if (!all.isEmpty() && describe(name, all).wasMade()) {
+            return new TreeSet<>();
         }
-        return names;
-    }
-
-    private List<ElectionMove> due(String name) throws InterruptedException {
-        List<ElectionMove> due = new ArrayList<>();
-        for (String election : names()) {
-            ElectionMove move = elections
-                    .named(election)
-                    .move(name)
-                    .spread(spread)
-                    .aboveToken(properties.aboveToken())
-                    .timeout(properties.timeout());
-            if (properties.formerElection() != null && election.equals(defaultElection)) {
-                move.formerName(properties.formerElection());
-            }
-            if (!move.wasMade()) {
-                due.add(move);
-            }
+        if (properties.from() != null) {
+            all.addAll(names.ofIntegrations());
         }
-        return due;
+        return all.isEmpty() || describe(name, all).wasMade() ? new TreeSet<>() : all;
     }
 
-    /** The former store is opened only if it is needed, because it may be gone while the properties are still set. */
-    private void make(List<ElectionMove> due) throws InterruptedException {
+    private ElectionMove describe(String name, NavigableSet<String> all) {
+        String first = all.contains(names.defaultElection()) ? names.defaultElection() : all.first();
+        ElectionMove move = elections
+                .named(first)
+                .move(name)
+                .also(all.toArray(String[]::new))
+                .spread(spread)
+                .aboveToken(properties.aboveToken())
+                .timeout(properties.timeout());
+        String formerName = properties.formerElection();
+        return formerName != null && first.equals(names.defaultElection()) ? move.formerName(formerName) : move;
+    }
+
+    /** The former store is opened only here, because it may be gone while the properties are still set. */
+    private synchronized void follow(ElectionMove move) {
         StoreProperties from = properties.from();
-        try (LeaseStore former = from == null || due.isEmpty() ? null : stores.apply(from)) {
-            for (ElectionMove move : due) {
-                (former == null ? move : move.from(former)).run();
+        if (from != null) {
+            if (former == null) {
+                former = stores.apply(from);
             }
+            replaceFollower(move.from(former).follow());
+        }
+    }
+
+    private synchronized CompletableFuture<Void> replaceFollower(@Nullable MoveFollower next) {
+        if (follower != null) {
+            followersClosed = CompletableFuture.allOf(followersClosed, follower.closeAsync());
+        }
+        follower = next;
+        return followersClosed;
+    }
+
+    private synchronized void closeWhenComplete() {
+        MoveFollower last = follower;
+        if (last != null) {
+            last.onChange(() -> {
+                if (last.isComplete()) {
+                    replaceFollower(null).thenRun(this::close);
+                }
+            });
+        }
+    }
+
+    /** Closes the former store. */
+    @Override
+    public synchronized void close() {
+        if (former != null) {
+            former.close();
+            former = null;
         }
     }
 

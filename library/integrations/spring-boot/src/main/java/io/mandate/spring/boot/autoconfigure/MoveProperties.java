@@ -5,6 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -17,10 +18,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     larger fencing tokens.
  * @param formerElection Name of the default election before the move, if the application is being renamed.
  * @param also Names to move in addition to those in annotations: elections, locks and workloads that are created in
- *     code, 'shedlock' for ShedLock's locks, or 'locks' for Spring Integration's locks.
+ *     code, or 'shedlock' for all locks of ShedLock.
  * @param aboveToken Value that all fencing tokens must exceed after the move. Set it if guards still refuse the new
  *     tokens.
  * @param timeout How long the application's start waits for the old leader's running jobs and for the stores.
+ * @param to Store that a later deployment will move to, with the same properties as 'mandate.store'. This instance
+ *     makes no move to it, but its locks and elections follow when another instance does.
+ * @param except Names that stay in the former store, such as 'locks' if another application there uses Spring
+ *     Integration's default registry.
  */
 @ConfigurationProperties(prefix = "mandate.move", ignoreUnknownFields = false)
 public record MoveProperties(
@@ -29,4 +34,21 @@ public record MoveProperties(
         @Nullable String formerElection,
         @DefaultValue List<String> also,
         @DefaultValue("0") long aboveToken,
-        @DefaultValue("5m") Duration timeout) {}
+        @DefaultValue("5m") Duration timeout,
+        @NestedConfigurationProperty @Nullable StoreProperties to,
+        @DefaultValue List<String> except) {
+    /** Creates the properties. */
+    @ConstructorBinding
+    public MoveProperties {}
+
+    /** Creates the properties without {@code to} and {@code except}. */
+    public MoveProperties(
+            @Nullable String name,
+            @Nullable StoreProperties from,
+            @Nullable String formerElection,
+            List<String> also,
+            long aboveToken,
+            Duration timeout) {
+        this(name, from, formerElection, also, aboveToken, timeout, null, List.of());
+    }
+}

@@ -96,7 +96,9 @@ final class PropertyWarnings implements BindHandler {
         if (context.getBeanNamesForType(GuardProperties.class, false, false).length == 0) {
             warnOfIgnored("mandate.guard.", "spring-jdbc is not on the class path");
         }
-        requireFor("mandate.move.", "name");
+        if (given.keySet().stream().noneMatch(name -> name.startsWith("mandate.move.to."))) {
+            requireFor("mandate.move.", "name");
+        }
     }
 
     /** Returns whether the property is set that switches its section on. */

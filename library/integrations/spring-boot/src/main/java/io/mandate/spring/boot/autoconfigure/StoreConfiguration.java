@@ -26,6 +26,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -54,11 +55,7 @@ class StoreConfiguration {
         }
         try {
             LeaseStore store = open(properties, dataSources, environment, beans);
-            if (!Binder.get(environment)
-                    .bind("mandate.store.timeout", String.class)
-                    .isBound()) {
-                RequestTimeout.followTtl(store);
-            }
+            followTtlUnlessSet(store, "mandate.store", environment);
             for (String dataSource : beans.getBeanNamesForType(DataSource.class, false, false)) {
                 beans.registerDependentBean(dataSource, "mandateStore"); // so that it is closed later
             }
@@ -71,18 +68,27 @@ class StoreConfiguration {
         }
     }
 
-    /** Opens the store that the elections are moved from. */
-    static LeaseStore openFormer(
-            StoreProperties properties,
-            ObjectProvider<DataSource> dataSources,
-            Environment environment,
-            ConfigurableListableBeanFactory beans) {
+    private static void followTtlUnlessSet(LeaseStore store, String prefix, Environment environment) {
+        if (!Binder.get(environment).bind(prefix + ".timeout", String.class).isBound()) {
+            RequestTimeout.followTtl(store);
+        }
+    }
+
+    /** Opens the other store of a move, whose properties have this prefix. */
+    static LeaseStore openForMove(String prefix, StoreProperties properties, ConfigurableApplicationContext context) {
         if (properties.embedded().dataDir() != null) {
             throw new IllegalArgumentException(
-                    "mandate.move.from cannot start a node: give the client URLs of the running nodes as its url");
+                    prefix + " cannot start a node: give the client URLs of the running nodes as its url");
         }
         try {
-            return new StoreConfiguration().open(properties, dataSources, environment, beans);
+            LeaseStore store = new StoreConfiguration()
+                    .open(
+                            properties,
+                            context.getBeanProvider(DataSource.class),
+                            context.getEnvironment(),
+                            context.getBeanFactory());
+            followTtlUnlessSet(store, prefix, context.getEnvironment());
+            return store;
         } catch (IOException ofEmbeddedNode) {
             throw new UncheckedIOException(ofEmbeddedNode);
         }

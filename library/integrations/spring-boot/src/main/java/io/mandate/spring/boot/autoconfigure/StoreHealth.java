@@ -1,16 +1,21 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.ElectionHealth;
+import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidates;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Up if the store answers a read now. Leading or being refused makes no difference: a restart would not help. */
+/**
+ * Up if the store answers a read now, and no move has left this instance without its locks. Leading or being refused
+ * makes no difference, because the instance can still serve.
+ */
 record StoreHealth(String status, Map<String, Object> details) {
     /** Stores have shorter timeouts of their own. */
     private static final long ANSWER_SECONDS_MAX = 5;
@@ -35,6 +40,14 @@ record StoreHealth(String status, Map<String, Object> details) {
         // Among the keys of an election, which a user with few permissions may read too.
         String key = (states.isEmpty() ? "mandate" : states.firstKey()) + "/health";
         await(store.read(key), details);
+        if (!details.containsKey("error") && !candidates.lockNames().isEmpty()) {
+            CompletableFuture<Map<String, String>> lost =
+                    StoredElections.lostLocks(store, candidates.lockNames()).toCompletableFuture();
+            await(lost, details);
+            if (!details.containsKey("error") && !lost.join().isEmpty()) {
+                details.put("error", "this instance gets no locks: " + lost.join());
+            }
+        }
         return new StoreHealth(details.containsKey("error") ? "DOWN" : "UP", details);
     }
 

@@ -1,0 +1,75 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.ElectionBuilder;
+import io.mandate.election.ElectionRuntime;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreException;
+import io.mandate.spring.boot.Elections;
+import io.mandate.spring.boot.JobProperties;
+import io.mandate.spring.boot.MandateConfigurationException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The beans for the properties {@code mandate.move.*}. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnProperty(name = "mandate.enabled", matchIfMissing = true)
+class MoveConfiguration {
+    /** Looks the elections up late, because they depend on this bean. */
+    @Bean
+    MoveAtStart mandateMove(
+            MoveProperties move,
+            MandateProperties properties,
+            JobProperties jobs,
+            ObjectProvider<Elections> elections,
+            ConfigurableApplicationContext context) {
+        return new MoveAtStart(
+                move,
+                new MovedNames(move, properties.defaultElection(context.getEnvironment()), context.getBeanFactory()),
+                name -> elections.getObject().named(name),
+                jobs.spread(),
+                from -> StoreConfiguration.openForMove("mandate.move.from", from, context));
+    }
+
+    @Bean
+    @Nullable
+    NextStore mandateNextStore(
+            MoveProperties move,
+            MandateProperties properties,
+            LeaseStore store,
+            ElectionRuntime runtime,
+            ConfigurableApplicationContext context) {
+        StoreProperties to = move.to();
+        if (to == null) {
+            return null;
+        }
+        try {
+            LeaseStore next = StoreConfiguration.openForMove("mandate.move.to", to, context);
+            try {
+                ElectionBuilder inNext = properties
+                        .describe(next, "mandate/move")
+                        .runtime(runtime)
+                        .shutdownHook(false);
+                // A TTL that the next store does not support must stop this start, and not the elections in the move.
+                inNext.lock().close();
+                properties
+                        .elections()
+                        .keySet()
+                        .forEach(name -> properties
+                                .describe(next, name)
+                                .runtime(runtime)
+                                .lock()
+                                .close());
+                return new NextStore(store, next, inNext);
+            } catch (RuntimeException refused) {
+                next.close();
+                throw refused;
+            }
+        } catch (IllegalArgumentException | StoreException refused) {
+            throw new MandateConfigurationException(refused, "Check the properties mandate.move.to.*.");
+        }
+    }
+}

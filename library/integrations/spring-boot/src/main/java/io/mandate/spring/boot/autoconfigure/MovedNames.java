@@ -1,0 +1,97 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.spi.StoredElections;
+import io.mandate.spring.boot.ApplicationCandidates;
+import java.lang.reflect.Method;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ClassUtils;
+
+/** The names of the application that a move covers. They grow while the beans are examined. Thread-safe. */
+final class MovedNames {
+    /** The region of the starter's registry for Spring Integration. */
+    static final String REGISTRY = "locks";
+
+    /** By name, because ShedLock is optional. */
+    private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
+
+    private static final String SHEDLOCK = "shedlock";
+
+    private final MoveProperties properties;
+    private final String defaultElection;
+    private final ConfigurableListableBeanFactory beans;
+
+    MovedNames(MoveProperties properties, String defaultElection, ConfigurableListableBeanFactory beans) {
+        this.properties = properties;
+        this.defaultElection = defaultElection;
+        this.beans = beans;
+    }
+
+    /** Returns the names in Mandate's annotations and properties. */
+    NavigableSet<String> declared() {
+        NavigableSet<String> names = new TreeSet<>(properties.also());
+        if (properties.formerElection() != null && properties.from() == null) {
+            // A rename leaves the other elections and the locks as they are.
+            names.add(defaultElection);
+        } else {
+            ApplicationCandidates candidates = beans.getBean(ApplicationCandidates.class);
+            names.addAll(candidates.lockNames());
+            candidates.all().forEach(candidate -> names.add(candidate.name()));
+        }
+        properties.except().forEach(names::remove);
+        return names;
+    }
+
+    /** Returns the names of the locks that the application takes through ShedLock and Spring Integration. */
+    NavigableSet<String> ofIntegrations() {
+        NavigableSet<String> names = new TreeSet<>();
+        if (beans.containsBeanDefinition("mandateLockRegistry")) {
+            names.add(REGISTRY);
+        }
+        if (ClassUtils.isPresent("io.mandate.shedlock.MandateLockProvider", beans.getBeanClassLoader())
+                && !properties.also().contains(SHEDLOCK)
+                && !properties.except().contains(SHEDLOCK)) {
+            Stream.of(beans.getBeanDefinitionNames())
+                    .flatMap(bean -> Stream.ofNullable(typeOf(bean)))
+                    .filter(type -> !type.getName().startsWith("org.springframework."))
+                    .forEach(type -> names.addAll(MethodIntrospector.selectMethods(
+                                    type, (MethodIntrospector.MetadataLookup<String>) this::schedulerLock)
+                            .values()));
+        }
+        properties.except().forEach(names::remove);
+        return names;
+    }
+
+    private @Nullable Class<?> typeOf(String bean) {
+        Object made = beans.containsSingleton(bean) ? beans.getSingleton(bean) : null;
+        return made == null ? beans.getType(bean, false) : AopUtils.getTargetClass(made);
+    }
+
+    /** Single locks move, because other applications may have theirs in the same store. */
+    private @Nullable String schedulerLock(Method method) {
+        MergedAnnotation<?> annotation = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                .get(SCHEDULER_LOCK);
+        if (!annotation.isPresent()) {
+            return null;
+        }
+        String name = SHEDLOCK + "/" + beans.resolveEmbeddedValue(annotation.getString("name"));
+        try {
+            StoredElections.requireName(name);
+            return name.contains("#{") ? SHEDLOCK : name;
+        } catch (IllegalArgumentException cannotMoveAlone) {
+            return SHEDLOCK;
+        }
+    }
+
+    /** Returns the name of the default election; empty if there is none. */
+    String defaultElection() {
+        return defaultElection;
+    }
+}
