@@ -21,6 +21,13 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
         <version>${spring-boot-3.version}</version>
@@ -39,6 +46,16 @@
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-store-etcd</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mandate</groupId>
+      <artifactId>mandate-server</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

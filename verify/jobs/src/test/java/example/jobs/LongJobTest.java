@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.testkit.StoreProcess;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,15 +82,6 @@ class LongJobTest {
     }
 
     private void start() throws IOException {
-        processes.add(StoreProcess.start(directory -> List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LongJob.class.getName(),
-                "--spring.application.name=shop",
-                "--spring.jpa.hibernate.ddl-auto=update",
-                "--spring.datasource.url=" + url)));
+        processes.add(Processes.start(LongJob.class, url, List.of("--spring.jpa.hibernate.ddl-auto=update")));
     }
 }

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -30,11 +31,13 @@ final class Application {
     private final List<GuardedJob> jobs = new ArrayList<>();
     private final List<Resource> resources = new ArrayList<>();
     private final Resource ledger;
+    private final Optional<LockedCalls> locks;
     private boolean slowRuns;
     private boolean stalling;
 
     /** @param files whether jobs may use {@code once}, on files */
-    Application(Scene scene, boolean files) {
+    Application(Scene scene, boolean files, Optional<LockedCalls> locks) {
+        this.locks = locks;
         this.scene = scene;
         this.ledger = new Resource("ledger", scene, false);
         for (MissedRuns missed : List.of(MissedRuns.SKIP, MissedRuns.CATCH_UP)) {
@@ -46,6 +49,10 @@ final class Application {
         if (jobs.isEmpty() || scene.random().nextBoolean()) {
             resources.add(ledger);
         }
+    }
+
+    Optional<LockedCalls> locks() {
+        return locks;
     }
 
     List<GuardedJob> jobs() {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Simulates an application through up to three changes. Its instances are replaced, one after the other, by those of a
  * deployment with another store, another name or other elections for its jobs: with a move, or by mistake without one.
  * Or its store is abandoned, emptied or restored, or loses its last writes. In two seeds of three, the usual faults
- * accompany each change. Only what the resources accept and refuse is judged.
+ * accompany each change.
  *
  * <ul>
  *   <li>E12: a resource never accepts a term again after another one.
@@ -39,8 +39,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>Own slot: a process never repeats its own slot, even if the store goes back.
  *   <li>Once: an operation takes effect once, whatever changes.
  *   <li>Progress: when the move is made and the faults have ended, every resource is written within a bound.
+ *   <li>Exclusion, Lock refused: a lock never has two valid holders, and its guard accepts each.
+ *   <li>Lock failed, Lock hangs, Lock waits: only an instance that was left behind fails to get a lock, and it names
+ *       the move. Every call ends. Without faults, no call waits for a move that all instances follow.
+ *   <li>Half a move: a move that times out, or whose mover dies among followers, has moved all names or none.
  *   <li>Exception: see {@link Violations}.
  * </ul>
+ *
+ * <p>In about a quarter of the seeds every instance also takes locks. All changes of those seeds are moves.
  *
  * <p>Two cases are excused and counted: two stores have drawn the same id for their counters, or a move without a
  * source has to be given the resource's token. In one seed of six, the first deployment has instances that see no moves
@@ -68,6 +74,7 @@ public final class ChangeSimulation {
     /** Instances of earlier deployments that were started again. */
     private final List<Instance> stragglers = new ArrayList<>();
 
+    private final FailedMoves failedMoves;
     private final int replicas;
     private Deployment deployment;
     private long faultsEndNanos;
@@ -93,10 +100,14 @@ public final class ChangeSimulation {
                 random.nextInt(3) == 0,
                 new TreeMap<>());
         this.oldRelease = scene.oneIn(6);
-        this.application = new Application(scene, !oldRelease);
         for (String name : List.of("east", "west")) {
             stores.add(new RestorableStore(name, time, random, ttl));
         }
+        boolean timed = scene.quiet() && stores.stream().noneMatch(RestorableStore::isEmulated);
+        Optional<LockedCalls> locks =
+                !oldRelease && scene.oneIn(3) ? Optional.of(new LockedCalls(scene, timed)) : Optional.empty();
+        this.application = new Application(scene, !oldRelease, locks);
+        this.failedMoves = new FailedMoves(scene, application);
         this.replicas = random.nextInt(1, 4);
         this.deployment = new Deployment(stores.get(0), NAMES.get(0), hasJobs() && scene.oneIn(4), Optional.empty());
     }
@@ -111,6 +122,7 @@ public final class ChangeSimulation {
 
     public Result run() {
         scene.violations().watch(this::simulate);
+        instances.forEach(Instance::kill);
         Thread.interrupted(); // by the end of a term, while a run took its time
         Map<String, Long> counts = new TreeMap<>(scene.counts());
         long terms = Objects.requireNonNullElse(counts.remove("terms"), 0L);
@@ -131,6 +143,10 @@ public final class ChangeSimulation {
             stores.forEach(store ->
                     backups.computeIfAbsent(store, none -> new ArrayList<>()).add(store.backup()));
             remedyLogged = false;
+            if (application.locks().isPresent()) {
+                moveWithLocks(hasJobs() && scene.oneIn(6) ? otherwiseSpread() : elsewhere());
+                continue;
+            }
             beginFaults();
             pass(3);
             // The old release is safe on one counter only, which a move away from it does not touch.
@@ -170,6 +186,34 @@ public final class ChangeSimulation {
 
     private void moveTo(Deployment next) {
         move(deployment, next, 0);
+        settle(false);
+    }
+
+    /** A change of the store mostly takes two deployments, as the manual says; otherwise the old one is left behind. */
+    private void moveWithLocks(Deployment to) {
+        LockedCalls locks = application.locks().orElseThrow();
+        Deployment from = deployment;
+        Optional<Deployment> source = Optional.of(from).filter(other -> !other.sharesElectionWith(to));
+        Deployment moving =
+                to.with(Optional.of(new Move("move-" + announce("moves", to), source, 0, LockedCalls.NAMES)));
+        boolean twoStores = from.store() != to.store();
+        boolean taught = twoStores && !scene.oneIn(3);
+        if (taught) {
+            roll(from.with(Optional.empty()).following(moving), false);
+            settle(false);
+        }
+        if (twoStores && scene.oneIn(4)) {
+            failedMoves.timeOut(from, to);
+            settle(false);
+        }
+        beginFaults();
+        application.resources().forEach(resource -> resource.invite(to));
+        if (taught && scene.oneIn(2)) {
+            failedMoves.die(moving.following(moving));
+        } else if (twoStores && !taught) {
+            locks.leaveBehind(deployment);
+        }
+        roll(taught || (twoStores && scene.oneIn(2)) ? moving.following(moving) : moving, false);
         settle(false);
     }
 
@@ -244,7 +288,7 @@ public final class ChangeSimulation {
     private void move(Deployment from, Deployment to, long aboveToken) {
         String name = "move-" + announce("moves", to);
         Optional<Deployment> source = Optional.of(from).filter(other -> !other.sharesElectionWith(to));
-        Deployment moving = to.with(Optional.of(new Move(name, source, aboveToken)));
+        Deployment moving = to.with(Optional.of(new Move(name, source, aboveToken, List.of())));
         application.resources().forEach(resource -> resource.invite(to));
         boolean lasting = source.equals(Optional.of(deployment)) && !oldRelease && scene.oneIn(2);
         if (scene.random().nextBoolean()) {
@@ -345,6 +389,13 @@ public final class ChangeSimulation {
 
     /** @param forgotten see {@link GuardedJob#settled} */
     private void settle(boolean forgotten) {
+        application.locks().ifPresent(locks -> {
+            time.runUntil(faultsEndNanos);
+            long calmNanos = time.nanos();
+            if (!await(() -> locks.waitingSince(calmNanos).isEmpty(), RECOVERY.plusSeconds(20))) {
+                scene.violations().add("Lock hangs: " + locks.waitingSince(calmNanos));
+            }
+        });
         if (recovers()) {
             application.settled(forgotten);
         } else {

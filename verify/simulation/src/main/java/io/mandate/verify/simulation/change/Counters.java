@@ -7,14 +7,17 @@ import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.origin.StorePair;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.ForwardingStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * All that the simulation uses of counters and moves. The other classes also compile against 0.0.3, which has neither.
@@ -22,13 +25,56 @@ import java.util.function.Function;
 final class Counters {
     private Counters() {}
 
-    /** Makes the move of a deployment, whose store and election the builder has. */
+    /** Makes the move of a deployment, whose store the builder has. */
     static CompletableFuture<Boolean> move(
+            ElectionBuilder target, Deployment to, Function<RestorableStore, LeaseStore> connect, Duration timeout) {
+        return describe(target, to, connect).timeout(timeout).runAsync();
+    }
+
+    /** Follows the move of a deployment, and returns what ends that when the process is killed. */
+    static Runnable follow(ElectionBuilder target, Deployment to, Function<RestorableStore, LeaseStore> connect) {
+        describe(target, to, connect).follow();
+        return StorePair.of(connect.apply(to.store()), to.election()).orElseThrow()::closeNow;
+    }
+
+    private static ElectionMove describe(
             ElectionBuilder target, Deployment to, Function<RestorableStore, LeaseStore> connect) {
         Deployment.Move step = to.move().orElseThrow();
-        ElectionMove move = target.move(step.name()).spread(to.spread()).aboveToken(step.aboveToken());
+        ElectionMove move = target.name(to.election())
+                .move(step.name())
+                .also(step.also().toArray(String[]::new))
+                .spread(to.spread())
+                .aboveToken(step.aboveToken());
         step.from().ifPresent(from -> move.from(connect.apply(from.store())).formerName(from.election()));
-        return move.runAsync();
+        return move;
+    }
+
+    /** Whether the move of a deployment has changed nothing, or else has brought all its names to the target. */
+    static boolean isWholeOrNothing(Deployment to, Function<RestorableStore, List<String>> origins) {
+        Deployment.Move step = to.move().orElseThrow();
+        Origins source = Origins.ofMoves(origins.apply(step.from().orElseThrow().store()));
+        Origins target = Origins.ofMoves(origins.apply(to.store()));
+        return source.moves().stream().noneMatch(move -> move.name().equals(step.name()))
+                || Stream.concat(Stream.of(to.election()), step.also().stream())
+                        .allMatch(name -> target.wasMade(name, step.name()));
+    }
+
+    /**
+     * Scans only the directories that the application has, because reading all records would take most of a seed's
+     * time.
+     */
+    static LeaseStore withShortScans(LeaseStore store) {
+        return new ForwardingStore(store) {
+            @Override
+            public CompletionStage<List<Entry>> scan(List<String> prefixes) {
+                List<String> directories = Stream.concat(
+                                prefixes.stream(), LockedCalls.LOCKS.stream().map(lock -> lock + "/"))
+                        .distinct()
+                        .toList();
+                return inner.listAll(directories, LIST_MAX)
+                        .thenApply(lists -> lists.stream().flatMap(List::stream).toList());
+            }
+        };
     }
 
     /** Whether a move has begun the counter of a term. */

@@ -19,7 +19,10 @@ import java.util.TreeMap;
 final class GuardedJob {
     private static final long PERIOD_SECONDS = 2;
 
-    /** Without faults, so late a slot may be in a change. A follower takes some seconds to ask for a turn. */
+    /**
+     * Without faults, so late a slot may be in a change. A follower takes some seconds to ask for a turn. After the
+     * death of a mover, its lease has to end and the move is made again.
+     */
     private static final long LATE_SECONDS_MAX = 10;
 
     private final Scene scene;
@@ -71,7 +74,9 @@ final class GuardedJob {
         Term before = done.put(slot, term);
         if (before == null) {
             long late = scene.time().nanos() / Scene.SECOND - slot;
-            if (scene.quiet() && !inDoubt && late > LATE_SECONDS_MAX) {
+            if (scene.quiet()
+                    && !inDoubt
+                    && late > LATE_SECONDS_MAX * (scene.counts().containsKey(FailedMoves.DEATHS) ? 3 : 1)) {
                 violated("Progress", "runs slot " + slot + " after " + late + " s, without any fault");
             }
         } else if (missed == MissedRuns.CATCH_UP

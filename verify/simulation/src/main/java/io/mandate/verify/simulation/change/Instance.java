@@ -7,14 +7,16 @@ import io.mandate.election.TermListener;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;
-import io.mandate.verify.simulation.lease.RecordsInKeys;
 import io.mandate.verify.simulation.shared.InterceptedStore;
 import io.mandate.verify.simulation.shared.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +28,15 @@ final class Instance {
         /** Knows neither counters nor moves, as 0.0.3. */
         OLD_RELEASE,
         /** An operator's command: it makes the move, and exits. */
-        COMMAND
+        COMMAND,
+        /** A command with a short timeout, which is not repeated. */
+        HASTY_COMMAND,
+        /** A command that dies at some request, and is not repeated. */
+        DOOMED_COMMAND
     }
 
     /** A move with two spread jobs sends about so many requests. */
-    private static final int REQUESTS_OF_A_MOVE = 80;
+    private static final int REQUESTS_OF_A_MOVE = 150;
 
     private final Scene scene;
     private final Application application;
@@ -40,6 +46,7 @@ final class Instance {
     private @Nullable VirtualScheduler process;
     private @Nullable Election election;
     private int requestsUntilCrash;
+    private Runnable unfollow = () -> {};
     private boolean ready;
     private boolean retired;
 
@@ -65,6 +72,18 @@ final class Instance {
         started.setWallForward(scene.quiet() ? 0 : scene.nanosUpTo(2) - Scene.SECOND);
         scene.trace().event(started, "starts as %s with %s", build, deployment);
         LeaseStore store = scene.preemptions().of(started, connect(started, deployment.store()), World.DRIFT_BOUND);
+        Map<RestorableStore, LeaseStore> connected = new HashMap<>(Map.of(deployment.store(), store));
+        Function<RestorableStore, LeaseStore> stores =
+                any -> connected.computeIfAbsent(any, other -> connect(started, other));
+        if (deployment.followed().isPresent()) {
+            Deployment followed = deployment.followed().get();
+            unfollow = scene.preemptions()
+                    .without(() ->
+                            Counters.follow(configure(started, stores.apply(followed.store())), followed, stores));
+            if (build == Build.TODAY) {
+                takeLocks(started, store);
+            }
+        }
         if (deployment.move().isEmpty()) {
             join(started, store);
             return;
@@ -73,17 +92,31 @@ final class Instance {
         if (application.mayHaveForgotten(move)) {
             application.resources().forEach(resource -> resource.invite(deployment));
         }
-        requestsUntilCrash = !scene.quiet() && scene.oneIn(3) ? scene.random().nextInt(1, REQUESTS_OF_A_MOVE) : 0;
+        requestsUntilCrash = build == Build.DOOMED_COMMAND || (!scene.quiet() && scene.oneIn(3))
+                ? scene.random()
+                        .nextInt(
+                                1,
+                                REQUESTS_OF_A_MOVE
+                                        + 30
+                                                * deployment
+                                                        .move()
+                                                        .orElseThrow()
+                                                        .also()
+                                                        .size())
+                : 0;
         Counters.move(
                         configure(started, store),
                         deployment,
-                        from -> from == deployment.store() ? store : connect(started, from))
+                        stores,
+                        build == Build.HASTY_COMMAND ? Duration.ofSeconds(12) : Duration.ofMinutes(5))
                 .whenComplete((made, failure) -> started.deliver(() -> {
                     requestsUntilCrash = 0;
                     scene.trace().event(started, "has moved: %s", failure == null ? made : failure);
                     if (failure == null) {
                         application.recordMove(move);
                         join(started, store);
+                    } else if (build == Build.HASTY_COMMAND) {
+                        retire();
                     } else {
                         scene.violations().add("Progress: a move has failed: " + failure);
                     }
@@ -93,12 +126,7 @@ final class Instance {
     private LeaseStore connect(VirtualScheduler started, RestorableStore to) {
         Reconnection connection = to.connect(started);
         connections.add(connection);
-        LeaseStore store = to.isEmulated()
-                ? started.emulatedLeases(
-                        new RecordsInEpochs(new RecordsInKeys(connection, false), to::epoch),
-                        World.DRIFT_BOUND,
-                        scene.random().nextLong())
-                : connection;
+        LeaseStore store = to.withLeases(connection, started);
         LeaseStore traced = scene.trace().requests(started + " " + to, store);
         return new InterceptedStore(build == Build.OLD_RELEASE ? Counters.hiddenIn(traced) : traced) {
             @Override
@@ -124,7 +152,7 @@ final class Instance {
 
     private void join(VirtualScheduler started, LeaseStore store) {
         ready = true;
-        if (build == Build.COMMAND || retired) {
+        if ((build != Build.TODAY && build != Build.OLD_RELEASE) || retired) {
             retire();
             return;
         }
@@ -140,12 +168,24 @@ final class Instance {
             if (livesIn(started)) {
                 election = joined;
                 application.runOn(this, started, joined);
+                if (deployment.followed().isEmpty()) {
+                    takeLocks(started, store);
+                }
             }
         } catch (IllegalStateException storeClosed) {
             if (livesIn(started)) {
                 throw storeClosed;
             }
         }
+    }
+
+    private void takeLocks(VirtualScheduler started, LeaseStore store) {
+        application
+                .locks()
+                .ifPresent(calls -> scene.preemptions().without(() -> {
+                    calls.runOn(this, started, () -> configure(started, store));
+                    return calls;
+                }));
     }
 
     /** Brings one of the usual faults upon this instance. */
@@ -171,14 +211,16 @@ final class Instance {
 
     private void crash() {
         scene.trace().event(String.valueOf(process), "FAULT: killed");
+        retired |= build == Build.DOOMED_COMMAND;
         kill();
         scene.time().after(scene.nanosUpTo(2), this::boot);
     }
 
-    private void kill() {
+    void kill() {
         if (process != null) {
             process.kill();
         }
+        unfollow.run();
         connections.forEach(Reconnection::close);
         connections.clear();
         process = null;
@@ -194,8 +236,16 @@ final class Instance {
             return;
         }
         scene.trace().event(process, "shuts down");
-        process.deliver(() -> joined.closeAsync().thenRun(() -> scene.time().after(0, this::kill)));
-        scene.time().after(10 * Scene.SECOND, this::kill);
+        process.deliver(() -> joined.closeAsync().thenRun(() -> scene.time().after(0, this::exitWhenIdle)));
+        scene.time().after((application.locks().isPresent() ? 60 : 10) * Scene.SECOND, this::kill);
+    }
+
+    private void exitWhenIdle() {
+        if (application.locks().isEmpty()) {
+            kill();
+        } else {
+            scene.time().after(Scene.SECOND, application.locks().get().isBusy(this) ? this::exitWhenIdle : this::kill);
+        }
     }
 
     Deployment deployment() {

@@ -6,6 +6,8 @@ import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.StoreFaults;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
+import io.mandate.verify.simulation.lease.RecordsInKeys;
+import io.mandate.verify.simulation.shared.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +63,16 @@ final class RestorableStore {
         Reconnection connection = new Reconnection(process, present);
         connections.add(connection);
         return connection;
+    }
+
+    /** Returns the store that a process builds on its connection. */
+    LeaseStore withLeases(Reconnection connection, VirtualScheduler process) {
+        return emulated
+                ? Counters.withShortScans(process.emulatedLeases(
+                        new RecordsInEpochs(new RecordsInKeys(connection, false), this::epoch),
+                        World.DRIFT_BOUND,
+                        random.nextLong()))
+                : connection;
     }
 
     void faults(StoreFaults next) {
