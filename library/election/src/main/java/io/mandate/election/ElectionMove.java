@@ -11,9 +11,9 @@ import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -184,7 +184,7 @@ public final class ElectionMove {
     }
 
     private MoveSettings settings() {
-        SortedMap<String, String> formerNames = new TreeMap<>();
+        NavigableMap<String, String> formerNames = new TreeMap<>();
         furtherNames.forEach(further -> formerNames.put(further, further));
         formerNames.put(target.options().name(), formerName);
         return new MoveSettings(

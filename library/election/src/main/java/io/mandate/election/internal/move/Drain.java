@@ -10,7 +10,7 @@ import io.mandate.election.store.LeaseStore;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -116,8 +116,8 @@ final class Drain {
         return allKnown && until.size() <= LISTED_MAX ? new TransitRecord.Held(false, until) : TransitRecord.Held.ALL;
     }
 
-    private SortedMap<String, Instant> remaining() {
-        SortedMap<String, Instant> until = new TreeMap<>(timedLocks);
+    private NavigableMap<String, Instant> remaining() {
+        NavigableMap<String, Instant> until = new TreeMap<>(timedLocks);
         holders.remaining().forEach(queue -> until.put(queue, Instant.MAX));
         return until;
     }

@@ -14,8 +14,8 @@ import io.mandate.election.store.LeaseStore;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +137,7 @@ public final class FollowerDriver {
     private void completeMoves(LeaseStore from, Origins inSource, LeaseStore to, Origins inTarget) {
         for (TransitRecord begun : inTarget.transits()) {
             if (inSource.isSourceOf(begun) && inTarget.isUnfinished(begun)) {
-                SortedMap<String, String> names = new TreeMap<>();
+                NavigableMap<String, String> names = new TreeMap<>();
                 inTarget.transits().stream()
                         .filter(transit -> transit.id() == begun.id())
                         .forEach(transit -> names.put(transit.election(), transit.formerName()));

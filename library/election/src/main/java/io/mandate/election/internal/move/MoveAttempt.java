@@ -10,7 +10,7 @@ import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -62,7 +62,7 @@ final class MoveAttempt {
     }
 
     private CompletionStage<List<NameMove>> unlessDone(
-            Function<SortedMap<String, String>, CompletionStage<List<NameMove>>> step) {
+            Function<NavigableMap<String, String>, CompletionStage<List<NameMove>>> step) {
         return Origins.read(move.targetStore())
                 .thenApply(move::dueIn)
                 .thenCompose(due -> due.isEmpty() ? CompletableFuture.completedFuture(List.of()) : step.apply(due));
@@ -72,7 +72,7 @@ final class MoveAttempt {
         return new Side(move.targetStore(), name, turns);
     }
 
-    private CompletionStage<List<NameMove>> move(SortedMap<String, String> due) {
+    private CompletionStage<List<NameMove>> move(NavigableMap<String, String> due) {
         return RequestLimits.oneByOne(
                         List.copyOf(due.entrySet()), name -> sides(inTarget(name.getKey()), name.getValue()))
                 .thenCompose(all -> awaitLongHolders(all)

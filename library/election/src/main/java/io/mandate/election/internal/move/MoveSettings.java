@@ -9,9 +9,9 @@ import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -27,7 +27,7 @@ public record MoveSettings(
         String name,
         ElectionSettings target,
         Optional<LeaseStore> formerStore,
-        SortedMap<String, String> formerNames,
+        NavigableMap<String, String> formerNames,
         boolean spread,
         long aboveToken,
         Duration timeout) {
@@ -92,8 +92,8 @@ public record MoveSettings(
     }
 
     /** Returns the part of {@link #formerNames} that has yet to arrive, with the names that another mover has begun. */
-    SortedMap<String, String> dueIn(Origins there) {
-        SortedMap<String, String> due = new TreeMap<>(formerNames);
+    NavigableMap<String, String> dueIn(Origins there) {
+        NavigableMap<String, String> due = new TreeMap<>(formerNames);
         unfinishedIn(there).forEach(transit -> due.put(transit.election(), transit.formerName()));
         due.keySet().removeIf(election -> there.wasMade(election, name));
         return due;

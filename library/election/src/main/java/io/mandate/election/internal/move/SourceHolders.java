@@ -14,8 +14,8 @@ import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,7 +48,7 @@ final class SourceHolders {
     private final Scheduler loop;
 
     /** The creation of the key that was first in each queue at the first look. Later keys do not count. */
-    private final SortedMap<String, Long> holders = new TreeMap<>();
+    private final NavigableMap<String, Long> holders = new TreeMap<>();
 
     private final Map<String, Turn> asked = new TreeMap<>();
     private CompletableFuture<Void> turnsClosed = CompletableFuture.allOf();

@@ -240,7 +240,7 @@ class MoveTest {
         AnnotationConfigApplicationContext old = start("old", PLAIN, Mails.class);
         shedLock(old, "mails").orElseThrow().unlock();
         Lock held = old.getBean(LockRegistry.class).obtain("7");
-        held.lock();
+        assertThat(held.tryLock()).isTrue();
 
         AnnotationConfigApplicationContext next = start("new", MOVING, Mails.class);
 
