@@ -75,7 +75,7 @@ class ElectionCommandsTest {
         }
         String[] move = {"store", "--name", "rename", "--former-name", "shop", "--also", "pay", "--from", url};
 
-        assertThat(mandate("move", move).out()).containsExactly("moved store");
+        assertThat(mandate("move", move).out()).containsExactly("moved store with pay");
         move[move.length - 1] = "etcd://127.0.0.1:1";
         assertThat(mandate("move", move).out()).containsExactly("move rename of store was made before");
         assertThat(mandate("lock", "shop/7").err().toString()).contains("move 'rename'");

@@ -123,7 +123,9 @@ public final class MoveCommand implements Callable<Integer> {
             }
             output.print(
                     new Fields().with("election", election).with("move", name).with("made", made),
-                    made ? "moved " + election : "move " + name + " of " + election + " was made before");
+                    made
+                            ? "moved " + election + (also.isEmpty() ? "" : " with " + String.join(", ", also))
+                            : "move " + name + " of " + election + " was made before");
             return ExitCode.OK;
         } catch (IllegalArgumentException refused) {
             throw new SettingException(String.valueOf(refused.getMessage()));

@@ -3,6 +3,7 @@ package io.mandate.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.internal.move.Mover;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -223,6 +224,7 @@ class LockMoveTest {
             tokens.add(a.call(a.old, "payout"));
         }
 
+        pass(60);
         assertThat(written).hasValueGreaterThanOrEqualTo(writes);
         assertThat(tokens).isSorted().doesNotHaveDuplicates();
         assertThat(follower.isComplete()).isEqualTo(writes > 3);
@@ -322,5 +324,19 @@ class LockMoveTest {
     void aMoveWithinOneStoreCannotBeFollowedAndARenamedNameCannotStay() {
         assertThatThrownBy(() -> a.on(a.old, "shop").move("x").follow()).hasMessageContaining("nothing to follow");
         assertThatThrownBy(() -> a.move().formerName("order").runAsync()).hasMessageContaining("renames order");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSourceThatNobodyHasUsedIsNamedInAWarning(boolean used) {
+        if (used) {
+            a.call(a.old, "payout");
+        }
+        try (LoggedLines log = LoggedLines.of(Mover.class)) {
+            fleet.soon(mover.move().runAsync());
+
+            assertThat(log.of("move-from-unused-store")).hasSize(used ? 0 : 1);
+            assertThat(log.of("move-complete")).hasSize(1);
+        }
     }
 }

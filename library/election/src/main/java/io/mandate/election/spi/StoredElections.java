@@ -93,6 +93,18 @@ public final class StoredElections {
                 .thenApply(decided -> lost);
     }
 
+    /**
+     * Reads whether a move of this name to the store has looked for the holders of its locks. Moves of release 0.0.4
+     * have not. The result is false if the store's moves cannot be read.
+     *
+     * @since 0.1
+     */
+    public static CompletionStage<Boolean> hasCarriedLocks(LeaseStore store, String move) {
+        return Origins.readOrNone(store)
+                .thenApply(origins -> origins.transits().stream()
+                        .anyMatch(transit -> transit.move().equals(move)));
+    }
+
     /** Returns the {@link Entry#creation} of the entry with which the term's candidate leads. */
     public static long creationOf(Term term) {
         return TermAccess.stateOf(term).origin().creation();

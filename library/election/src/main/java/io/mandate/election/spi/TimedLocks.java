@@ -9,6 +9,7 @@ import io.mandate.election.internal.origin.StorePair;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.internal.queue.TimedKeys;
 import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Locks that expire at a wall-clock time and have a fencing token, for integrations with libraries that have such
@@ -32,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class TimedLocks {
+    private static final Logger LOG = LoggerFactory.getLogger(TimedLocks.class);
+
     /** Enough for the name of any host. */
     private static final int HOLDER_BYTES_MAX = 256;
 
@@ -44,6 +50,7 @@ public final class TimedLocks {
     private final Duration retryTimeout;
     private final Retries retries;
     private final Sweeps sweeps;
+    private final AtomicBoolean warnedOfFormerStore = new AtomicBoolean();
     private final OriginReader origins;
 
     /** The same locks in the other store of a move that this process follows. */
@@ -138,6 +145,12 @@ public final class TimedLocks {
                     .filter(found -> redirects < Clearance.REDIRECTS_MAX)
                     .orElseThrow(() -> new TimedLockException("lock " + name + ": " + elsewhere.why(), null));
             return tryAcquireIn(pair.otherThan(home), name, end, redirects + 1);
+        }
+        if (verdict instanceof Clearance.Wait wait && !warnedOfFormerStore.getAndSet(true)) {
+            LOG.warn(
+                    "held-in-former-store election={} remedy=\"{}\"",
+                    LogText.word(kind + "/" + name),
+                    LogText.escaped(wait.why()));
         }
         return Optional.empty();
     }

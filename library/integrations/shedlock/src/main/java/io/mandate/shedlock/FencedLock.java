@@ -100,7 +100,8 @@ public final class FencedLock implements SimpleLock {
     }
 
     static LockException translated(TimedLockException failed) {
-        return new LockException(String.valueOf(failed.getMessage()), Objects.requireNonNull(failed.getCause()));
+        return new LockException(
+                String.valueOf(failed.getMessage()), Objects.requireNonNullElse(failed.getCause(), failed));
     }
 
     private void use() {

@@ -153,11 +153,14 @@ final class Drain {
         return TimedKeys.isHeld(timedLock, clocks.now().wallTime());
     }
 
+    /** Whether there was anything to drain, and its holders are known. */
+    boolean hasSearched() {
+        return allKnown;
+    }
+
     /** Names what may still be held in the source, for a message. */
     String describe() {
-        return allKnown
-                ? remaining().keySet().stream().limit(LISTED_MAX).collect(Collectors.joining(","))
-                : move.elections();
+        return allKnown ? remaining().keySet().stream().limit(LISTED_MAX).collect(Collectors.joining(",")) : "unknown";
     }
 
     CompletableFuture<Void> close() {

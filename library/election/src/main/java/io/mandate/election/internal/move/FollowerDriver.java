@@ -37,6 +37,9 @@ public final class FollowerDriver {
     /** After so many polls without a change, the mover may be dead. A second mover beside a living one does no harm. */
     private static final int POLLS_UNTIL_HELP = 3;
 
+    /** No follower waits for a drain, and its scan is too expensive for all instances to make beside a living mover. */
+    private static final int POLLS_UNTIL_DRAIN = 60;
+
     private record Seen(Origins source, Origins target) {}
 
     private final MoveSettings move;
@@ -54,7 +57,7 @@ public final class FollowerDriver {
     private volatile Seen seen = new Seen(Origins.UNKNOWN, Origins.UNKNOWN);
     private volatile boolean complete;
     private int failedPolls;
-    private int pollsWithoutChange;
+    private long pollsWithoutChange;
     private boolean closing;
 
     private FollowerDriver(MoveSettings move, LeaseStore source) {
@@ -126,8 +129,7 @@ public final class FollowerDriver {
             seen = found;
             pollsWithoutChange = 0;
             listeners.forEach(callbacks::execute);
-        } else if (++pollsWithoutChange >= POLLS_UNTIL_HELP) {
-            pollsWithoutChange = 0;
+        } else if (++pollsWithoutChange % POLLS_UNTIL_HELP == 0) {
             movers.values().removeIf(Mover::hasEnded);
             completeMoves(source, found.source, target, found.target);
             completeMoves(target, found.target, source, found.source);
@@ -136,7 +138,8 @@ public final class FollowerDriver {
 
     private void completeMoves(LeaseStore from, Origins inSource, LeaseStore to, Origins inTarget) {
         for (TransitRecord begun : inTarget.transits()) {
-            if (inSource.isSourceOf(begun) && inTarget.isUnfinished(begun)) {
+            boolean due = !inTarget.wasMade(begun.election(), begun.move()) || pollsWithoutChange >= POLLS_UNTIL_DRAIN;
+            if (due && inSource.isSourceOf(begun) && inTarget.isUnfinished(begun)) {
                 NavigableMap<String, String> names = new TreeMap<>();
                 inTarget.transits().stream()
                         .filter(transit -> transit.id() == begun.id())

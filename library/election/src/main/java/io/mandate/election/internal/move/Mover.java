@@ -33,8 +33,8 @@ public final class Mover {
      */
     private static final long GRACE_NANOS = 10_000_000_000L;
 
-    /** A caller that follows the move waits only for short holders: these rounds take about two seconds. */
-    private static final int ROUNDS_IF_FOLLOWED = 7;
+    /** How long a caller that follows the move waits for the drain. Its jobs have no leader until it joins. */
+    private static final long DRAIN_NANOS_IF_FOLLOWED = 3_000_000_000L;
 
     private final MoveSettings move;
     private final RuntimeDriver runtime;
@@ -111,6 +111,18 @@ public final class Mover {
         arrived = true;
         madeNow = !names.isEmpty();
         failures = 0;
+        if (move.isFollowed()) {
+            loop.schedule(DRAIN_NANOS_IF_FOLLOWED, () -> returnWhileDraining(LOG::info));
+        }
+        // No refusal, because the same settings also start the application in a fresh environment.
+        if (madeNow && names.stream().allMatch(NameMove::comesFromUnusedStore)) {
+            LOG.warn(
+                    "move-from-unused-store move={} store=\"{}\" remedy=\"{}\"",
+                    LogText.word(move.name()),
+                    LogText.escaped(move.sourceStore().guarantees().store()),
+                    "if the old instances use another store, each lock can have two holders now:"
+                            + " name that store in a move of another name");
+        }
         names.forEach(name -> LOG.info(
                 "election-moved election={} move={} from={} tokens-above={}",
                 LogText.word(name.target().name()),
@@ -150,12 +162,15 @@ public final class Mover {
         drain.round()
                 .whenComplete((drained, failure) -> loop.execute(() -> {
                     if (failure == null && drained) {
+                        if (drain.hasSearched()) {
+                            LOG.info(
+                                    "move-complete move={} consequence=\"it no longer needs the former store\"",
+                                    LogText.word(move.name()));
+                        }
                         end(null);
                         return;
                     }
-                    if (++rounds == ROUNDS_IF_FOLLOWED && move.isFollowed()) {
-                        returnWhileDraining(LOG::info);
-                    }
+                    rounds++;
                     // Another process that drains too makes a write fail now and then.
                     loop.schedule(
                             failure == null
@@ -166,11 +181,11 @@ public final class Mover {
     }
 
     private void returnWhileDraining(BiConsumer<String, Object[]> log) {
-        if (!result.isDone()) {
+        if (!over && !result.isDone()) {
             log.accept("move-awaits-holders move={} held={} remedy=\"{}\"", new Object[] {
                 LogText.word(move.name()),
                 LogText.word(drain.describe()),
-                "keep the former store until they have finished there; if this process ends first, make the move again"
+                "keep the former store and the move's settings until a process logs move-complete"
             });
             move.target().workers().execute(() -> result.complete(madeNow));
         }

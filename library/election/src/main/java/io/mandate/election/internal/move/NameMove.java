@@ -34,6 +34,11 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
         return copy().thenCompose(copied -> target.put(TransitRecord.key(target.name()), transit.text()));
     }
 
+    /** Whether the source is another place that shows no trace of any term, as after a mistake in its address. */
+    boolean comesFromUnusedStore() {
+        return !isInPlace() && from.origins().counter() == 0 && from.jobs().isEmpty();
+    }
+
     /** Writes the departure, after which a process that knows only the source begins no term. */
     CompletionStage<Void> closeSource() {
         return isInPlace()

@@ -66,7 +66,7 @@ public final class Clearance {
         this.kind = kind;
     }
 
-    /** Decides by the origins of the store. The stage fails if the other store of a pair does not answer. */
+    /** Decides by the origins of the store. The stage may fail if the other store of a pair does not answer. */
     public CompletionStage<Verdict> decide(Origins here, Instant now) {
         Optional<StorePair> pair = StorePair.of(store, name);
         Optional<StorePair> ofLock = pair.filter(found -> kind != Kind.ELECTION);
@@ -109,7 +109,8 @@ public final class Clearance {
         return pair.get()
                 .read(source)
                 .thenCompose(there -> there.isSourceOf(transit) ? isFreeIn(source, transit, now) : now(byRecord))
-                .exceptionallyCompose(failure -> byRecord ? now(true) : CompletableFuture.failedStage(failure));
+                .exceptionallyCompose(failure ->
+                        byRecord || kind != Kind.TIMED_LOCK ? now(byRecord) : CompletableFuture.failedStage(failure));
     }
 
     private CompletionStage<Boolean> isFreeIn(LeaseStore source, TransitRecord transit, Instant now) {
@@ -138,7 +139,7 @@ public final class Clearance {
 
     private Verdict waitFor(TransitRecord transit) {
         return new Wait("move '" + transit.move() + "' has not seen the holder of " + transit.inSource(name)
-                + " in the former store finish: if that lasts, make the move again, or if the former store is lost,"
+                + " in the former store finish: if it has finished, make the move again, or if that store is lost,"
                 + " make a move of another name without it");
     }
 

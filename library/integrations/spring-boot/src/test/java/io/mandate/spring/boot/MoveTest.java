@@ -8,6 +8,8 @@ import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Term;
+import io.mandate.election.spi.StoredElections;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.autoconfigure.MandateAutoConfiguration;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
@@ -56,6 +58,9 @@ class MoveTest {
     static class Mails {
         @SchedulerLock(name = "${mails.lock:mails}")
         public void send() {}
+
+        @SchedulerLock(name = "reports")
+        public void report() {}
     }
 
     /** Makes a locked call while the beans are created, long before the move. */
@@ -245,6 +250,7 @@ class MoveTest {
         AnnotationConfigApplicationContext next = start("new", MOVING, Mails.class);
 
         assertThat(shedLock(next, "mails")).isEmpty();
+        assertThatThrownBy(() -> shedLock(old, "reports")).hasMessageContaining("move 'first'");
         assertThat(shedLock(old, "of another application")).isPresent();
         Lock wanted = next.getBean(LockRegistry.class).obtain("7");
         assertThat(wanted.tryLock()).isFalse();
@@ -261,6 +267,28 @@ class MoveTest {
 
         assertThat(ofOld.tryLock()).isTrue();
         ofOld.unlock();
+    }
+
+    @Test
+    void aLockThatAnEarlierMoverHasLeftOutIsMovedByTheNextStart() {
+        Lock ofOld = start("old", PLAIN).getBean(LockRegistry.class).obtain("7");
+        start("first", MOVING + " mandate.move.except=locks");
+
+        start("second", MOVING);
+
+        assertThatThrownBy(ofOld::tryLock).hasMessageContaining("move 'first'");
+    }
+
+    @Test
+    void aMoveWithoutASourceCoversTheRegistryAndAnOwnLockCannotBeExcepted() {
+        LeaseStore store = start("new", "mandate.move.name=restored").getBean(LeaseStore.class);
+
+        assertThat(StoredElections.tokenOffset(store, "locks/7")
+                        .toCompletableFuture()
+                        .join())
+                .isPositive();
+        assertThatThrownBy(() -> start("a", MOVING + " mandate.move.except=parcel"))
+                .hasStackTraceContaining("a holder in each store");
     }
 
     private static Optional<SimpleLock> shedLock(AnnotationConfigApplicationContext context, String name) {

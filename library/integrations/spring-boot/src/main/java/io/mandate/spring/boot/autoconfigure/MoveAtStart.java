@@ -2,6 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.ElectionMove;
 import io.mandate.election.MoveFollower;
+import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.spring.boot.Elections;
@@ -12,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
@@ -24,6 +26,7 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     private final MoveProperties properties;
     private final MovedNames names;
     private final Elections elections;
+    private final Supplier<LeaseStore> target;
     private final boolean spread;
     private final Function<StoreProperties, LeaseStore> stores;
 
@@ -41,6 +44,7 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
             MoveProperties properties,
             MovedNames names,
             Elections elections,
+            Supplier<LeaseStore> target,
             boolean spread,
             Function<StoreProperties, LeaseStore> stores) {
         if (properties.name() == null && (properties.from() != null || properties.formerElection() != null)) {
@@ -50,6 +54,7 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
         this.properties = properties;
         this.names = names;
         this.elections = elections;
+        this.target = target;
         this.spread = spread;
         this.stores = stores;
     }
@@ -89,7 +94,10 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
                 action.with(describe(name, due));
             }
         } catch (IllegalArgumentException | StoreException failed) {
-            throw new MandateConfigurationException(failed, "Check the properties mandate.move.*, and start again.");
+            throw new MandateConfigurationException(
+                    failed,
+                    "Check the properties mandate.move.*, and start again. If an earlier deployment has completed this move,"
+                            + " remove them: they make each new lock or election move too.");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the move " + name + " was interrupted", interrupted);
@@ -97,16 +105,18 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     }
 
     /**
-     * The integrations' locks alone make no move due: 0.0.4 has moved without them, and its former store may be gone.
+     * A move that 0.0.4 has made without the integrations' locks stays complete, because its former store may be gone.
      */
     private NavigableSet<String> due(String name) throws InterruptedException {
         NavigableSet<String> all = names.declared();
-        if (!all.isEmpty() && describe(name, all).wasMade()) {
+        if (!all.isEmpty()
+                && describe(name, all).wasMade()
+                && !StoredElections.hasCarriedLocks(target.get(), name)
+                        .toCompletableFuture()
+                        .join()) {
             return new TreeSet<>();
         }
-        if (properties.from() != null) {
-            all.addAll(names.ofIntegrations());
-        }
+        all.addAll(names.ofIntegrations());
         return all.isEmpty() || describe(name, all).wasMade() ? new TreeSet<>() : all;
     }
 

@@ -30,6 +30,7 @@ class MoveConfiguration {
                 move,
                 new MovedNames(move, properties.defaultElection(context.getEnvironment()), context.getBeanFactory()),
                 name -> elections.getObject().named(name),
+                () -> context.getBean(LeaseStore.class),
                 jobs.spread(),
                 from -> StoreConfiguration.openForMove("mandate.move.from", from, context));
     }

@@ -24,8 +24,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param timeout How long the application's start waits for the old leader's running jobs and for the stores.
  * @param to Store that a later deployment will move to, with the same properties as 'mandate.store'. This instance
  *     makes no move to it, but its locks and elections follow when another instance does.
- * @param except Names that stay in the former store, such as 'locks' if another application there uses Spring
- *     Integration's default registry.
+ * @param except Locks of integrations that are not moved, such as 'locks' if another application uses Spring
+ *     Integration's default registry in the former store. Old and new instances do not exclude each other on these
+ *     locks.
  */
 @ConfigurationProperties(prefix = "mandate.move", ignoreUnknownFields = false)
 public record MoveProperties(

@@ -2,6 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.StoredElections;
 import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.MandateConfigurationException;
 import java.lang.reflect.Method;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -37,21 +38,27 @@ final class MovedNames {
     /** Returns the names in Mandate's annotations and properties. */
     NavigableSet<String> declared() {
         NavigableSet<String> names = new TreeSet<>(properties.also());
-        if (properties.formerElection() != null && properties.from() == null) {
-            // A rename leaves the other elections and the locks as they are.
+        if (isOnlyRename()) {
             names.add(defaultElection);
         } else {
             ApplicationCandidates candidates = beans.getBean(ApplicationCandidates.class);
             names.addAll(candidates.lockNames());
             candidates.all().forEach(candidate -> names.add(candidate.name()));
         }
-        properties.except().forEach(names::remove);
+        if (properties.except().stream().anyMatch(names::contains)) {
+            throw new MandateConfigurationException(
+                    "mandate.move.except names one of " + names + ", which would have a holder in each store.",
+                    "List only locks of ShedLock or Spring Integration that this application does not use.");
+        }
         return names;
     }
 
     /** Returns the names of the locks that the application takes through ShedLock and Spring Integration. */
     NavigableSet<String> ofIntegrations() {
         NavigableSet<String> names = new TreeSet<>();
+        if (isOnlyRename()) {
+            return names;
+        }
         if (beans.containsBeanDefinition("mandateLockRegistry")) {
             names.add(REGISTRY);
         }
@@ -67,6 +74,11 @@ final class MovedNames {
         }
         properties.except().forEach(names::remove);
         return names;
+    }
+
+    /** A rename leaves the other elections and the locks as they are. */
+    private boolean isOnlyRename() {
+        return properties.formerElection() != null && properties.from() == null;
     }
 
     private @Nullable Class<?> typeOf(String bean) {
