@@ -24,7 +24,7 @@ final class Structure {
     private static final String ELECTION_TYPES = "election.types";
 
     private static final String LIBRARY_INTERNALS = "election\\.(internal|guard)(\\..+)?";
-    private static final String DRIVERS = "io\\.mandate\\.election\\.internal\\.(job|lock|candidate|loop)";
+    private static final String DRIVERS = "io\\.mandate\\.election\\.internal\\.(job|lock|move|candidate|loop)";
 
     private final Dependencies modules = new Dependencies();
     private final SortedMap<String, Dependencies> packagesByModule = new TreeMap<>();
