@@ -20,6 +20,7 @@ class UnreadableOriginsTest {
     private final FencedLedger ledger = new FencedLedger();
     private final LoggedLines log = LoggedLines.of(OriginReader.class);
     private boolean permitted;
+    private String failure = "permission denied";
     private int denied;
 
     @AfterEach
@@ -37,7 +38,7 @@ class UnreadableOriginsTest {
                             && arguments != null
                             && arguments[0].toString().startsWith("mandate/origin/")) {
                         denied++;
-                        return CompletableFuture.failedFuture(new StoreException("permission denied"));
+                        return CompletableFuture.failedFuture(new StoreException(failure));
                     }
                     return method.invoke(connection, arguments);
                 });
@@ -73,5 +74,17 @@ class UnreadableOriginsTest {
         fleet.runUntil(120);
 
         assertThat(ledger.slots()).startsWith(seconds(1, 119).toArray(Long[]::new));
+    }
+
+    @Test
+    void timeoutsAreNotTakenForALackOfPermission() {
+        failure = "no answer within 1000 ms";
+
+        CompletableFuture<Leadership> lead = join().lead();
+        fleet.runUntil(60);
+
+        assertThat(lead).isNotDone();
+        permitted = true;
+        assertThat(fleet.soon(lead).term().remaining()).isPositive();
     }
 }

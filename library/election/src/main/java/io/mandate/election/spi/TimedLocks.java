@@ -41,6 +41,9 @@ public final class TimedLocks {
     /** Enough for the name of any host. */
     private static final int HOLDER_BYTES_MAX = 256;
 
+    /** More than the reader needs to learn that this user may not read or write the origins. */
+    private static final int ORIGIN_TRIES_MAX = 12;
+
     private static final Duration RETRY_TIMEOUT_MAX = Duration.ofDays(1);
 
     private final LeaseStore store;
@@ -175,15 +178,15 @@ public final class TimedLocks {
         }
     }
 
-    /** The reader bounds the tries. */
     private Origins origins(String lock, long creation) {
         Optional<Origins> read = Optional.empty();
-        while (read.isEmpty()) {
+        for (int tries = 0; read.isEmpty() && tries < ORIGIN_TRIES_MAX; tries++) {
             read = origins.forTerm(
                             lock, true, creation, ThreadLocalRandom.current().nextLong())
                     .toCompletableFuture()
                     .join();
         }
-        return read.get();
+        return read.orElseThrow(() -> new TimedLockException(
+                "lock " + lock + ": the store has not said whether the lock has moved; try again", null));
     }
 }

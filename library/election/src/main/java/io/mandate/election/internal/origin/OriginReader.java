@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,14 +20,21 @@ import org.slf4j.LoggerFactory;
  * Reads the {@link Origins} of a store for the terms that are about to begin there, one request at a time however many
  * they are. No stage fails. Thread-safe.
  *
- * <p>Terms begin without them if they cannot be read again and again, because a user of the store may lack the
- * permission. That is safe: guards tell such terms apart too, and refuse them if the election was moved.
+ * <p>Terms begin without them if the store denies the read again and again, because a user may lack the permission.
+ * Guards tell such terms apart too, and refuse them if the election was moved.
  */
 public final class OriginReader {
     private static final Logger LOG = LoggerFactory.getLogger(OriginReader.class);
 
     /** A try for a term follows a look that has succeeded, so an outage does not use them up. */
     private static final int TRIES_MAX = 5;
+
+    /**
+     * A store may word its denial in any way, so other failures count too, but only after minutes of tries in a row.
+     */
+    private static final int OTHER_FAILURES_MAX = 100;
+
+    private static final Pattern DENIAL = Pattern.compile("(?i)permission|denied|forbidden|authori[sz]");
 
     /**
      * How old the origins of a lock's term may be, because a lock can be taken thousands of times in a second. A move
@@ -45,6 +53,7 @@ public final class OriginReader {
     private @Nullable Moment asked;
 
     private int failures;
+    private int otherFailures;
     private int failedCreations;
     private boolean everRead;
     private boolean reading;
@@ -144,16 +153,22 @@ public final class OriginReader {
         reading = false;
         if (failure == null) {
             failures = 0;
+            otherFailures = 0;
             everRead = true;
             known = found;
         } else if (failures < TRIES_MAX) {
-            if (!forTerm || ++failures < TRIES_MAX) {
+            if (!forTerm || !countsAsDenial(failure) || ++failures < TRIES_MAX) {
                 return Optional.empty();
             }
             warn(failure);
         }
         asked = sent;
         return Optional.of(known);
+    }
+
+    /** A timeout must not let a term begin, because the lock may have moved and have a holder in another store. */
+    private boolean countsAsDenial(Throwable failure) {
+        return DENIAL.matcher(Causes.describe(Causes.unwrap(failure))).find() || ++otherFailures > OTHER_FAILURES_MAX;
     }
 
     /**
