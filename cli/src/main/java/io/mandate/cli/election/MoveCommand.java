@@ -119,7 +119,8 @@ public final class MoveCommand implements Callable<Integer> {
             if (!move.wasMade()) {
                 throw new StoreException(
                         "move '" + name + "' is made, but some of its locks may still be held in the former"
-                                + " store, and are not given here yet: run this command again, with that store as --from");
+                                + " store, and are not given here yet: run this command again, with"
+                                + " that store as --from");
             }
             output.print(
                     new Fields().with("election", election).with("move", name).with("made", made),

@@ -110,7 +110,8 @@ public final class FollowerDriver {
                         saw(found);
                     } else if (++failedPolls >= POLLS_UNTIL_HELP && !complete && warnings.allows(loop.now())) {
                         LOG.warn(
-                                "move-store-unavailable cause=\"{}\" consequence=\"locks would wait for that store in a move\"",
+                                "move-store-unavailable cause=\"{}\" consequence=\"locks would wait"
+                                        + " for that store in a move\"",
                                 LogText.escaped(Causes.describe(Causes.unwrap(failure))));
                     }
                 }));

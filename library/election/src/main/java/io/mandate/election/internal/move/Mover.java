@@ -204,14 +204,13 @@ public final class Mover {
         } else if (lastFailure != null) {
             why = Causes.describe(lastFailure);
         }
-        end(
-                new StoreException(
-                        "move '" + move.name() + "' of " + move.elections() + " was not done within "
-                                + move.timeout() + ": " + why
-                                + (sourceClosed
-                                        ? "; the old store may be closed already, so"
-                                        : "; this attempt has changed nothing, so")
-                                + " make the move again, with a longer timeout if a run takes longer, and without the old store if that is lost"));
+        end(new StoreException("move '" + move.name() + "' of " + move.elections() + " was not done within "
+                + move.timeout() + ": " + why
+                + (sourceClosed
+                        ? "; the old store may be closed already, so"
+                        : "; this attempt has changed nothing, so")
+                + " make the move again, with a longer timeout if a run takes"
+                + " longer, and without the old store if that is lost"));
     }
 
     /** The caller learns the result when the elections are released. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * process with a {@link StorePair} looks into the other store instead, so its locks never wait for the move.
  *
  * <p>The caller must be first in its queue before it asks. So every term of the source has its key there before the
- * arrival, and whoever looks after the arrival finds it. Thread-safe.
+ * arrival, and a later read finds it. Thread-safe.
  */
 public final class Clearance {
     /** What asks for a term. Only locks can change their store. */

@@ -96,7 +96,8 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
         } catch (IllegalArgumentException | StoreException failed) {
             throw new MandateConfigurationException(
                     failed,
-                    "Check the properties mandate.move.*, and start again. If an earlier deployment has completed this move,"
+                    "Check the properties mandate.move.*, and start again. If an earlier deployment"
+                            + " has completed this move,"
                             + " remove them: they make each new lock or election move too.");
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
