@@ -282,7 +282,7 @@
         <version>${kotlin.version}</version>
         <configuration>
           <jvmTarget>${maven.compiler.release}</jvmTarget>
-          <!-- It would outlive the build. -->
+          <!-- It would outlive the build. Within Maven, the compiler needs idea.config.path of .mvn/jvm.config. -->
           <useDaemon>false</useDaemon>
           <sourceDirs>
             <sourceDir>src/test/kotlin</sourceDir>
