@@ -82,15 +82,24 @@ class WrittenTodayTest {
     }
 
     @Test
-    void aMoveAddsAKeyForEachNameWithTheFieldsOfTheLatestRelease() throws Exception {
+    void aMoveWritesTheFieldsOfTheLatestReleaseAndATransit() throws Exception {
         try (LeaseStore store = SimulatedStore.inMemory();
                 ElectionRuntime runtime = ElectionRuntime.create()) {
             ElectionBuilder renamed = Election.on(store).runtime(runtime).name("invoices/eu");
             assertThat(renamed.move("rename").formerName("billing").run()).isTrue();
 
+            renamed.lock().acquire().close();
+            List<String> added = List.of(
+                    "departure\t#\t",
+                    "mandate/origin/+invoices%2Feu",
+                    "mandate-transit-1",
+                    "transit\tinvoices/eu\tbilling\trename\t#\ttogether\t#\t");
+
             assertThat(shapes(store.list("mandate/origin/", 10).toCompletableFuture().join().stream()
                             .flatMap(key -> Stream.concat(
                                     Stream.of(key.key()), key.value().lines()))))
+                    .containsAll(added)
+                    .filteredOn(shape -> !added.contains(shape))
                     .containsExactlyInAnyOrder(
                             COUNTER[0],
                             COUNTER[1],
