@@ -32,7 +32,7 @@ abstract class ConformanceConnections {
     final String prefix =
             "conformance/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/";
     private final List<LeaseStore> connections = new ArrayList<>();
-    private final Leftovers leftovers = new Leftovers();
+    private Leftovers leftovers = new Leftovers();
     private long latencyMillis;
 
     /** Set before each test. */
@@ -73,8 +73,11 @@ abstract class ConformanceConnections {
     void removeLeftovers() throws Exception {
         try (LeaseStore last = connect()) {
             leftovers.remove(last, this::get);
+        } finally {
+            // JUnit may be set to run all tests on one instance.
+            leftovers = new Leftovers();
+            closeAll();
         }
-        closeAll();
     }
 
     void closeAll() {

@@ -1,15 +1,19 @@
 package io.mandate.testkit;
 
-import io.mandate.election.store.CasResult;
+import io.mandate.election.store.ConditionalPut;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RequestLimits;
+import io.mandate.election.store.StoreException;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,37 +24,74 @@ final class Leftovers {
         <A> A get(CompletionStage<A> answer);
     }
 
-    private final Set<String> keys = ConcurrentHashMap.newKeySet();
-    private final Set<Long> leases = ConcurrentHashMap.newKeySet();
+    private static final Set<String> MAKING = Set.of("compareAndSet", "compareAndSetAll", "grant");
 
-    /** The same store; what is made through it is remembered. */
+    /** Taken from the requests, because a write may take effect although it fails. */
+    private final Set<String> keys = ConcurrentHashMap.newKeySet();
+
+    /** One for each request that makes something. A test may end before its answers, or their callbacks, have come. */
+    private final List<CompletableFuture<Optional<LeaseGrant>>> requests = new ArrayList<>();
+
+    private boolean isRemoving;
+
+    /** The same store; what is made through it is remembered. It makes nothing once {@link #remove} has begun. */
     LeaseStore remembering(LeaseStore store) {
         return (LeaseStore) Proxy.newProxyInstance(
                 LeaseStore.class.getClassLoader(), new Class<?>[] {LeaseStore.class}, (proxy, method, arguments) -> {
                     try {
-                        Object answer = method.invoke(store, arguments);
-                        if (answer instanceof CompletionStage<?> stage) {
-                            stage.thenAccept(this::remember);
-                        }
-                        return answer;
+                        return MAKING.contains(method.getName())
+                                ? make(store, method, arguments)
+                                : method.invoke(store, arguments);
                     } catch (InvocationTargetException thrown) {
                         throw thrown.getCause();
                     }
                 });
     }
 
-    private void remember(Object answer) {
-        if (answer instanceof CasResult.Written written) {
-            keys.add(written.entry().key());
-        } else if (answer instanceof LeaseGrant granted) {
-            leases.add(granted.leaseId());
-        } else if (answer instanceof List<?> answers) {
-            answers.stream().filter(CasResult.Written.class::isInstance).forEach(this::remember);
+    private CompletionStage<?> make(LeaseStore store, Method method, Object[] arguments)
+            throws ReflectiveOperationException {
+        CompletableFuture<Optional<LeaseGrant>> ended = new CompletableFuture<>();
+        if (!admit(ended)) {
+            return CompletableFuture.failedFuture(new StoreException("the test has ended"));
+        }
+        if (arguments[0] instanceof String key) {
+            remember(key);
+        } else if (arguments[0] instanceof List<?> puts) {
+            puts.forEach(put -> remember(((ConditionalPut) put).key()));
+        }
+        try {
+            CompletionStage<?> answer = (CompletionStage<?>) method.invoke(store, arguments);
+            answer.whenComplete((made, failure) ->
+                    ended.complete(made instanceof LeaseGrant lease ? Optional.of(lease) : Optional.empty()));
+            return answer;
+        } catch (InvocationTargetException | RuntimeException refused) {
+            ended.complete(Optional.empty());
+            throw refused;
+        }
+    }
+
+    private synchronized boolean admit(CompletableFuture<Optional<LeaseGrant>> request) {
+        return !isRemoving && requests.add(request);
+    }
+
+    private synchronized List<CompletableFuture<Optional<LeaseGrant>>> lastRequests() {
+        isRemoving = true;
+        return List.copyOf(requests);
+    }
+
+    private void remember(String key) {
+        try {
+            RequestLimits.requireKey(key);
+            keys.add(key);
+        } catch (IllegalArgumentException refused) {
+            // The test expects the store to refuse this key, and it would refuse the removal too.
         }
     }
 
     void remove(LeaseStore store, Waiting waiting) {
-        leases.forEach(leaseId -> waiting.get(store.revoke(leaseId)));
+        for (CompletableFuture<Optional<LeaseGrant>> request : lastRequests()) {
+            waiting.get(request).ifPresent(lease -> waiting.get(store.revoke(lease.leaseId())));
+        }
         List<String> left = new ArrayList<>(keys);
         for (int from = 0; from < left.size(); from += LeaseStore.BATCH_MAX) {
             List<String> some = left.subList(from, Math.min(left.size(), from + LeaseStore.BATCH_MAX));

@@ -24,9 +24,9 @@ class EmulatedLeasesConformanceTest extends StoreConformance {
         assertThat(RECORDS.names())
                 .filteredOn(name -> name.startsWith("keys/"))
                 .isNotEmpty()
-                .allSatisfy(
-                        name -> assertThat(KeysRecord.of(RECORDS.content(name)).entries())
-                                .noneMatch(EmulatedLeasesConformanceTest::lives));
+                .flatMap(name -> KeysRecord.of(RECORDS.content(name)).entries())
+                .filteredOn(EmulatedLeasesConformanceTest::lives)
+                .isEmpty();
     }
 
     private static boolean lives(Entry entry) {
