@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -144,10 +145,30 @@ class NodeStartTest {
     }
 
     @Test
+    void theClusterTokenMayChange() throws Exception {
+        startAndStop(options().build());
+        NodeOptions changed = options().clusterToken("another").build();
+        try (Node node = Node.start(changed)) {
+            node.ready().join();
+            Eventually.eventually(
+                    "the token to be stored",
+                    () -> InitialCluster.storedToken(changed.dataDirectory(), changed.name())
+                            .equals(Optional.of("another")));
+        }
+        startAndStop(options().build());
+    }
+
+    @Test
     void anotherClustersDirectoryIsRefusedAndEverythingIsReleased() throws Exception {
-        startAndStop(options().build());
-        assertStartFails(options().clusterToken("another").build(), IdentityException.class, "belongs to another");
-        startAndStop(options().build());
+        NodeOptions alone = options().build();
+        startAndStop(alone);
+        Map<String, URI> members =
+                Map.of(alone.name(), alone.listenPeerUrl(), "other", URI.create("http://127.0.0.1:" + FreePorts.one()));
+        assertStartFails(
+                options().clusterToken("another").initialCluster(members).build(),
+                IdentityException.class,
+                "belongs to another");
+        startAndStop(alone);
     }
 
     @Test

@@ -78,6 +78,27 @@ class TextsTest {
         }
     }
 
+    /** An operator who follows such advice on the last copy loses the store. */
+    @Test
+    void aNodeAdvisesAnEmptyDirectoryOnlyWhereTheDataAreKnownToBeElsewhere() throws IOException {
+        Pattern advice = Pattern.compile("empty (--data-dir|(data )?director)");
+        try (Stream<Path> files = Files.walk(ROOT.resolve("server/node/src/main/java"))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".java"))
+                            .filter(file -> advice.matcher(code(file).replaceAll("\"\\s*\\+ \"", ""))
+                                    .find())
+                            .map(file -> String.valueOf(file.getFileName()).replace(".java", "")))
+                    .containsExactlyInAnyOrder(
+                            // Another member has answered, or has the history that the operator may choose.
+                            "KnownDisks",
+                            "NewerDisk",
+                            "PeerAdmission",
+                            "RefusedDisk",
+                            "RestoredFounders",
+                            // The directory is etcd's, and stays.
+                            "MistakenDirectory");
+        }
+    }
+
     private static String code(Path file) {
         try {
             return COMMENT.matcher(Files.readString(file)).replaceAll("");

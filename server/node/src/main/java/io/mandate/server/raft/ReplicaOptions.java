@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * is bootstrapped. A node that joins a running cluster, or restarts with its data, uses that cluster's ids and members
  * instead.
  *
- * @param node the operator's name for the node, which is stored in the data directory so that no other node opens the
- *     directory
+ * @param node the operator's name for the node, which may change between starts
  * @param peers the addresses of all members including this one, by member id
  * @param listenAddress the address on which the node listens for the other members
  * @param joinExisting whether a node with an empty data directory joins a running cluster instead of bootstrapping a

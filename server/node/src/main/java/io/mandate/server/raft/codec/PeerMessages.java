@@ -4,7 +4,10 @@ import io.mandate.server.raft.MemberRequest;
 import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.Replica;
 
-/** The codes of calls between nodes, in addition to those of {@link Replica.LeaderCall}. Part of the peer wire. */
+/**
+ * The codes of calls between nodes, in addition to those of {@link Replica.LeaderCall}, and to 0 and 31, which the
+ * transport answers itself. Part of the peer wire.
+ */
 public final class PeerMessages {
     /** Requests of another node's clients, for the leader. */
     public static final int FORWARDED_REQUESTS = 16;

@@ -1,21 +1,28 @@
 package io.mandate.server.raft.host;
 
 import io.mandate.server.raft.ClusterMember;
+import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.identity.JoinHandshake;
 import io.mandate.server.raft.membership.PeerDirectory;
 import io.mandate.server.raft.transport.PeerHello;
 import io.mandate.server.raft.transport.PeerRules;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Which nodes may connect: those of this cluster that are members, each with the disk that it had. Thread-safe. */
 final class PeerAdmission implements PeerRules {
+    private static final int URLS_SEEN_MAX = 8;
+
     private final Identity identity;
     private final RestoredFounders founders;
     private final ReplicaOptions flags;
@@ -24,6 +31,9 @@ final class PeerAdmission implements PeerRules {
     private volatile @Nullable PeerDirectory directory;
 
     private volatile Set<Long> givenUp = Set.of();
+
+    /** The peer URLs that each member has had, the oldest first. */
+    private final Map<Long, List<String>> urlsSeen = new ConcurrentHashMap<>();
 
     /** @param flags the options as the operator has given them */
     PeerAdmission(Identity identity, RestoredFounders founders, ReplicaOptions flags) {
@@ -81,20 +91,54 @@ final class PeerAdmission implements PeerRules {
         if (deferred) {
             founders.accepted(other);
         }
+        Optional<String> lastUrl = identity.disks().lastUrlOf(id);
         Optional<String> otherDisk = identity.disks().rejectionOf(other, members.isMember(id) && !deferred);
         if (otherDisk.isEmpty()) {
+            lastUrl.ifPresent(url -> seenAt(id, url));
+            seenAt(id, other.peerUrl());
             members.isAt(id, other.peerUrl());
         }
         return otherDisk;
     }
 
+    private void seenAt(long member, String url) {
+        List<String> urls = Stream.concat(urlsSeen.getOrDefault(member, List.of()).stream(), Stream.of(url))
+                .distinct()
+                .toList();
+        urlsSeen.put(member, urls.subList(Math.max(0, urls.size() - URLS_SEEN_MAX), urls.size()));
+        urlsSeen.keySet().removeIf(other -> !directory().isMember(other));
+    }
+
+    /**
+     * The decided URL comes first. A member may have moved without a decision, so the URLs that it has had follow, by
+     * their age: an original is older than its copy.
+     */
+    @Override
+    public int rankOfUrl(PeerHello process) {
+        if (process.peerUrl().isEmpty()) {
+            return Integer.MAX_VALUE;
+        }
+        List<String> urls = new ArrayList<>(urlsSeen.getOrDefault(process.memberId(), List.of()));
+        urls.add(0, directory().peerUrls().getOrDefault(process.memberId(), ""));
+        return (int) urls.stream()
+                .takeWhile(url -> !Members.isSameUrl(url, process.peerUrl()))
+                .count();
+    }
+
+    @Override
+    public boolean isUpToDate() {
+        return directory().isUpToDate();
+    }
+
     /**
      * A restore, a repair or a change of members gives ids that do not follow from the flags. A wiped node that starts
-     * with this node's flags has the ids that do, so only its URL shows which member it was.
+     * with this node's flags has the ids that do, so only its URL shows which member it was. Flags with which this disk
+     * has never served prove nothing: they may be those of a new cluster at the same addresses.
      */
     private Optional<String> rejectionAsSecondFounder(PeerHello other) {
-        boolean hasIdsOfTheFlags =
-                other.clusterId() == flags.clusterId() && flags.others().containsKey(other.memberId());
+        boolean hasIdsOfTheFlags = identity.formerName().isEmpty()
+                && other.clusterId() == flags.clusterId()
+                && flags.others().containsKey(other.memberId());
         boolean isMember = other.clusterId() == identity.options().clusterId()
                 && directory().isMember(other.memberId());
         return hasIdsOfTheFlags && !isMember ? identity.disks().rejectionAtItsUrl(other) : Optional.empty();

@@ -11,6 +11,7 @@ import io.mandate.server.loop.WatchedExecutor;
 import io.mandate.server.loop.WorkerPools;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Histogram;
+import io.mandate.server.meter.Quoted;
 import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
@@ -119,8 +120,8 @@ public final class RaftHost implements AutoCloseable {
      * Opens the data directory; {@link #start} joins the cluster, {@link #stop} releases everything, started or not. A
      * node with an empty directory that joins a running cluster gets its id from there first; that can take a minute.
      *
-     * @throws IdentityException if the data directory belongs to another node or cluster, has another number of groups,
-     *     or is in use, or if the running cluster has no place for the node
+     * @throws IdentityException if the data directory has another number of groups or is in use, or if the running
+     *     cluster has no place for the node
      */
     public RaftHost(ReplicaOptions options) {
         this(options, PeerVersions.SUPPORTED);
@@ -188,6 +189,7 @@ public final class RaftHost implements AutoCloseable {
             driver.repairs().add(Repairs.Kind.EMPTY_DISK);
         }
         admission.consult(driver.peers());
+        driver.peers().runsAt(given.peerUrl(given.ownAddress()));
         driver.watch("snapshots", StallDetector.Duty.BACKGROUND, watchedBackground);
         driver.watch("peer-events", StallDetector.Duty.PEERS, transport.events());
         this.watchdog =
@@ -279,9 +281,19 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** The node has all that is committed in every group, so the files of its earlier repairs are not the last copy. */
+    /**
+     * The node has all that is committed in every group. So the files of its earlier repairs are not the last copy, and
+     * the cluster has taken it with its present name and address.
+     */
     public void caughtUp() {
         background.execute(() -> DiskRepair.deleteOldCopies(options.dataDirectory()));
+        background.execute(() -> {
+            try {
+                identity.served();
+            } catch (IOException | UncheckedIOException failed) {
+                LOG.warn("identity-not-stored cause={}", Quoted.of(failed.getMessage()));
+            }
+        });
     }
 
     /** The members of the cluster, and their changes. */
@@ -325,9 +337,8 @@ public final class RaftHost implements AutoCloseable {
     public void giveUp(Set<Long> members) {
         if (members.contains(options.memberId())) {
             throw new IdentityException("--give-up-members names " + Long.toHexString(options.memberId())
-                    + ", whose data directory is " + options.dataDirectory() + ". If no member has run with that flag"
-                    + " yet, remove it. Otherwise start this node with an empty --data-dir and --initial-cluster-state"
-                    + " existing");
+                    + ", whose data directory is " + options.dataDirectory() + ". Remove the flag from this"
+                    + " node: if the others have given it up, they then say how it joins again");
         }
         givenUp = Set.copyOf(members);
         admission.giveUp(members);
@@ -343,7 +354,8 @@ public final class RaftHost implements AutoCloseable {
      * Joins the cluster with all groups, once. If this throws, the host has stopped.
      *
      * @param founderWait how long a new cluster goes without leaders while one of its founders does not run
-     * @throws IdentityException if the other members know this one with another disk, or have another number of groups
+     * @throws IdentityException if the other members know this one with another disk, or have another number of groups,
+     *     or if the data directory belongs to another node or cluster
      * @throws UncheckedIOException if an address or the disk cannot be used
      */
     public synchronized void start(Duration founderWait) {
@@ -378,6 +390,8 @@ public final class RaftHost implements AutoCloseable {
         SurvivorWatch survivors = new SurvivorWatch(identity, driver, background);
         transport.addListener(founders);
         transport.addListener(survivors);
+        CopyWatch copy = new CopyWatch(options, flags.peerUrl(flags.ownAddress()));
+        transport.addListener(copy);
         transport.connect();
         if (isFounder) {
             handshake.requireAccepted(options);
@@ -395,7 +409,10 @@ public final class RaftHost implements AutoCloseable {
         marks = stored;
         replicas().forEach(replica -> stored.follow(replica, background));
         driver.start(opened, initial, founderWait);
+        Members latest = driver.latestMembers();
+        InitialClusterCheck.requireOwnDirectory(flags, identity, latest);
         handshake.requireNotReplaced(options);
+        copy.found().thenAccept(driver::fail);
         watchdog.start();
         founders.start(replicas(), transport);
         survivors.start();
@@ -424,7 +441,6 @@ public final class RaftHost implements AutoCloseable {
             transport.receive(driver::receive);
             options.others().keySet().stream().filter(transport::isConnected).forEach(driver::connected);
         });
-        Members latest = driver.latestMembers();
         InitialClusterCheck.requireOneStore(flags, identity, latest);
         givenUp.forEach(member -> warnOfGivenUp(member, latest));
     }

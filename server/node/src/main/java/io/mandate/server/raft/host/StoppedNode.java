@@ -126,7 +126,7 @@ public final class StoppedNode implements AutoCloseable {
     /**
      * Reads what is readable, and logs what is lost. No file changes.
      *
-     * @throws IdentityException if the directory has no readable data, or those of another node
+     * @throws IdentityException if the directory has no readable data
      */
     public Salvaged salvage(long nowMicros) throws IOException {
         Salvage salvage = new Salvage(options);

@@ -130,7 +130,7 @@ public final class DiskRepair {
             String own = IdentityFile.in(place).getOrDefault(IdentityFile.CLUSTER, answered);
             if (!own.equals(answered)) {
                 throw new IdentityException("they belong to cluster " + answered + ", and the files to " + own
-                        + "; to join them, use an empty --data-dir and --initial-cluster-state existing");
+                        + ", whose data they do not have: check --data-dir and --initial-cluster");
             }
         }
     }

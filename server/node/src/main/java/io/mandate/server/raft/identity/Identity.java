@@ -62,6 +62,12 @@ public final class Identity implements AutoCloseable {
 
     private boolean replacesLostDisk;
 
+    /** The name and cluster token with which the directory was made, or has last served. They only inform. */
+    private volatile String servedAs;
+
+    /** Whether the directory had the mark of a {@link CopiedDisk} when it was opened. */
+    private final boolean wasCopy;
+
     /** @param options with the ids that this disk has, and the members that it knew first */
     private Identity(
             ReplicaOptions options, UUID incarnation, boolean fresh, boolean bootstrapped, FileChannel lockFile) {
@@ -73,8 +79,9 @@ public final class Identity implements AutoCloseable {
         this.identityFile = new SmallFile(options.dataDirectory().resolve(IdentityFile.FILE), incarnation);
         this.disks = new KnownDisks(options.dataDirectory(), incarnation);
         this.initialized = !fresh;
+        this.wasCopy = !fresh && Files.exists(options.dataDirectory().resolve(CopiedDisk.FILE));
+        this.servedAs = fresh ? options.node() : identityFile.read().getOrDefault(IdentityFile.NODE, "");
         if (initialized) {
-            identityFile.read();
             disks.load();
         }
     }
@@ -83,7 +90,7 @@ public final class Identity implements AutoCloseable {
      * Opens the data directory. An empty one is initialized by {@link #initialize}, once no other member has rejected
      * this one, so that it stays empty if one has.
      *
-     * @throws IdentityException if it belongs to another member or cluster, or is in use
+     * @throws IdentityException if it has another number of groups or an unknown format, or is in use
      * @throws DamagedFileException if {@code identity} or {@code members} is damaged or missing
      * @throws UncheckedIOException if it cannot be created or written; the message has the cause and the remedy
      */
@@ -177,7 +184,6 @@ public final class Identity implements AutoCloseable {
         }
         NewerDisk.requireUnmarked(directory);
         DirectoryFormat.require(directory, found);
-        IdentityFile.requireNode(directory, options.node(), found);
         IdentityFile.requireGroups(directory, options.settings().groups(), found);
         requireNoMarkOfDamage(directory);
         DirectoryFormat.upgrade(directory, found);
@@ -294,13 +300,16 @@ public final class Identity implements AutoCloseable {
     }
 
     public PeerHello hello(PeerVersions versions, String peerUrl) {
+        if (wasCopy) {
+            CopiedDisk.warn(options, peerUrl);
+        }
         return new PeerHello(
                 versions,
                 options.clusterId(),
                 options.memberId(),
                 options.settings().groups(),
                 incarnation,
-                peerUrl);
+                wasCopy ? "" : peerUrl);
     }
 
     /** The node's options, with the ids that this disk has. */
@@ -339,6 +348,7 @@ public final class Identity implements AutoCloseable {
                 deleteMark(RefusedDisk.FILE);
                 deleteMark(UntrustedDisk.FILE);
                 deleteMark(NewerDisk.FILE);
+                deleteMark(CopiedDisk.FILE);
                 deleteMark(DiskRepair.HIGH_WATER);
                 disks.create();
                 store();
@@ -348,6 +358,22 @@ public final class Identity implements AutoCloseable {
             deleteMark(INITIALIZING);
         } catch (IOException failed) {
             throw new UncheckedIOException(unusable(options.dataDirectory(), failed), failed);
+        }
+    }
+
+    /** The name and cluster token that the directory has stored, if the node has others and has not served yet. */
+    public Optional<String> formerName() {
+        return Optional.of(servedAs).filter(stored -> !stored.equals(options.node()));
+    }
+
+    /** Records that the cluster has taken this node as it is now. It may wait for an fsync. */
+    public synchronized void served() throws IOException {
+        if (wasCopy) {
+            deleteMark(CopiedDisk.FILE);
+        }
+        if (formerName().isPresent()) {
+            identityFile.change(IdentityFile.NODE, options.node());
+            servedAs = options.node();
         }
     }
 

@@ -46,7 +46,7 @@ public final class IdentityFile {
      * The cluster of the identity in a directory.
      *
      * @throws DamagedFileException if the file is missing or damaged
-     * @throws IdentityException if it is of another node, number of groups or format
+     * @throws IdentityException if it is of another number of groups or format
      */
     public static long clusterIn(Path directory, ReplicaOptions node) {
         if (!Files.exists(directory.resolve(FILE))) {
@@ -54,19 +54,8 @@ public final class IdentityFile {
         }
         Map<String, String> found = DurableProperties.read(directory.resolve(FILE));
         DirectoryFormat.require(directory, found);
-        requireNode(directory, node.node(), found);
         requireGroups(directory, node.settings().groups(), found);
         return Long.parseUnsignedLong(found.getOrDefault(CLUSTER, ""), HEX);
-    }
-
-    static void requireNode(Path directory, String node, Map<String, String> found) {
-        String owner = found.get(NODE);
-        if (!node.equals(owner)) {
-            throw new IdentityException("data directory " + directory + " belongs to another node or cluster: to "
-                    + owner + ", and this is " + node
-                    + ". Check --data-dir, --name and --initial-cluster-token. If they are right, start with an empty"
-                    + " --data-dir and --initial-cluster-state existing");
-        }
     }
 
     static void requireGroups(Path directory, int groups, Map<String, String> found) {
@@ -74,8 +63,7 @@ public final class IdentityFile {
         if (!Integer.toString(groups).equals(initialGroups)) {
             throw new IdentityException("data directory " + directory + " was initialized with --groups "
                     + initialGroups + " and is now opened with --groups " + groups
-                    + ": the number is fixed when a cluster is bootstrapped. Start with --groups " + initialGroups
-                    + ", or bootstrap a new cluster with empty data directories");
+                    + ": the number is fixed when a cluster is bootstrapped. Start with --groups " + initialGroups);
         }
     }
 }

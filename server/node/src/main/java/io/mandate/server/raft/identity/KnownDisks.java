@@ -85,6 +85,11 @@ public final class KnownDisks {
         return Optional.empty();
     }
 
+    /** The peer URL that a member had when it last connected. */
+    public synchronized Optional<String> lastUrlOf(long member) {
+        return Optional.ofNullable(values.get(Long.toHexString(member) + URL));
+    }
+
     /** Whether a member's disk is stored. */
     public synchronized boolean knows(long member) {
         return values.containsKey(Long.toHexString(member));

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -63,6 +64,13 @@ public final class SmallFile {
         labelled.put(LABEL, label);
         DurableProperties.write(file, labelled);
         known = Map.copyOf(values);
+    }
+
+    /** Replaces one value of a file that has been read. */
+    synchronized void change(String name, String value) {
+        Map<String, String> values = new TreeMap<>(Objects.requireNonNull(known));
+        values.put(name, value);
+        write(values);
     }
 
     /** Gives the label to a file of a format without labels, which may be missing. Can be repeated. */

@@ -33,7 +33,6 @@ public final class PeerDirectory {
     /** Nodes that have connected while nobody could say whether they are members. */
     private static final int STRANGERS_MAX = Configuration.MEMBERS_MAX;
 
-    private final ReplicaOptions options;
     private final PeerNetwork network;
     private final LoopTasks loop;
     private final List<RaftGroup> groups;
@@ -52,6 +51,8 @@ public final class PeerDirectory {
      */
     private volatile Known known;
 
+    private volatile String ownUrl;
+
     private record Known(Set<Long> members, boolean isComplete) {}
 
     // Only the loop uses what follows.
@@ -62,7 +63,7 @@ public final class PeerDirectory {
     private String checkedUrl = "";
 
     public PeerDirectory(ReplicaOptions options, PeerNetwork network, LoopTasks loop, List<RaftGroup> groups) {
-        this.options = options;
+        this.ownUrl = options.peerUrl(options.ownAddress());
         this.network = network;
         this.loop = loop;
         this.groups = groups;
@@ -102,7 +103,17 @@ public final class PeerDirectory {
      * that leads. Raft does not need this check at all (thesis §4.1); it keeps nodes away that do not belong here.
      */
     public boolean mayBeNew() {
-        return (!known.isComplete() || !groupZero.replica().status().hasLeader()) && reported.size() < STRANGERS_MAX;
+        return !isUpToDate() && reported.size() < STRANGERS_MAX;
+    }
+
+    /** Whether this node follows a leader, and every group has the latest members. */
+    public boolean isUpToDate() {
+        return known.isComplete() && groupZero.replica().status().hasLeader();
+    }
+
+    /** Sets this node's present peer URL, which may not be the one with which its disk began. */
+    public void runsAt(String peerUrl) {
+        ownUrl = peerUrl;
     }
 
     /** The peer URLs of those that are {@linkplain #isMember members}, by their ids. */
@@ -119,7 +130,9 @@ public final class PeerDirectory {
     /** A node that may connect says where it is: after a move, this node may not know that yet. */
     public void isAt(long id, String peerUrl) {
         if (ClusterMember.isPeerUrl(peerUrl)) {
-            if (!peerUrl.equals(connectable.get(id))) {
+            if (peerUrl.equals(connectable.get(id))) {
+                reported.remove(id);
+            } else {
                 reported.put(id, peerUrl);
             }
             loop.execute(this::connect);
@@ -130,7 +143,7 @@ public final class PeerDirectory {
     void refresh() {
         started = true;
         connect();
-        if (known.isComplete() && groupZero.replica().status().hasLeader()) {
+        if (isUpToDate()) {
             members().find(self).map(ClusterMember::peerUrl).ifPresent(this::warnIfElsewhere);
         }
     }
@@ -191,7 +204,6 @@ public final class PeerDirectory {
 
     /** Connections that exist are kept, so a wrong URL would only show after a restart. */
     private void warnIfElsewhere(String decidedUrl) {
-        String ownUrl = options.peerUrl(options.ownAddress());
         if (!decidedUrl.equals(checkedUrl) && !Members.isSameUrl(decidedUrl, ownUrl)) {
             LOG.warn(
                     "peer-url-differs decided={} own={} remedy=\"restart this node there, or 'member update' it\"",

@@ -49,6 +49,9 @@ final class Frame {
     /** The call id of a refusal for good: the node was removed from the cluster. */
     static final long REMOVED = 1;
 
+    /** The call id of a refusal that ends the node: it runs on a copy of the member's disk. */
+    static final long COPY = 2;
+
     private Frame() {}
 
     /** Creates a frame with its header, to which exactly {@code payloadBytes} must be added. */

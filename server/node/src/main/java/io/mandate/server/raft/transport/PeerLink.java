@@ -95,7 +95,9 @@ final class PeerLink {
 
     private String latestHostAndPort = "";
 
-    private volatile @Nullable PeerVersions versions;
+    /** The hello of the node that accepted the latest handshake. */
+    private volatile @Nullable PeerHello reached;
+
     private volatile boolean closed;
     private int failures;
 
@@ -140,7 +142,21 @@ final class PeerLink {
     /** The versions that the node had at the last handshake; null if there was none. */
     @Nullable
     PeerVersions versions() {
-        return versions;
+        PeerHello hello = reached;
+        return hello == null ? null : hello.versions();
+    }
+
+    /** Whether the connection leads to a process with this hello. */
+    boolean reaches(PeerHello process) {
+        return isConnected() && process.equals(reached);
+    }
+
+    /** Gives up the connection, and tries the addresses again from the first. */
+    void reconnect() {
+        Channel channel = establishedChannel;
+        if (channel != null) {
+            channel.close();
+        }
     }
 
     /** Must be called on the event loop. */
@@ -336,6 +352,8 @@ final class PeerLink {
                 refuse(context.channel(), reason);
                 if (id == Frame.REMOVED) {
                     endpoint.notifyListeners(listener -> listener.removed(reason));
+                } else if (id == Frame.COPY) {
+                    endpoint.notifyListeners(listener -> listener.refusedAsCopy(reason));
                 }
             } else if (kind == Frame.KIND_PRESENT && establishedChannel == context.channel()) {
                 // Through the channel, so that the frame gets its checksums.
@@ -374,7 +392,7 @@ final class PeerLink {
                                 channel.pipeline().addLast(new FrameChecksums());
                             }
                             failures = 0;
-                            versions = hello.versions();
+                            reached = hello;
                             establishedChannel = channel;
                             meters.connected = true;
                             pingLater(channel);

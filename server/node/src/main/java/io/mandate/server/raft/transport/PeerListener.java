@@ -17,4 +17,7 @@ public interface PeerListener {
 
     /** A member has rejected the connection, because this node was removed from the cluster. */
     default void removed(String reason) {}
+
+    /** A member has rejected the connection, because this node runs on a copy of another node's disk. */
+    default void refusedAsCopy(String reason) {}
 }

@@ -1,7 +1,10 @@
 package io.mandate.server.raft.transport;
 
+import static java.util.Objects.requireNonNull;
+
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
+import io.mandate.server.raft.transport.Rivals.Newcomer;
 import io.mandate.server.tls.CertificateNames;
 import io.mandate.server.tls.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * with the reason, and closed.
  *
  * <p>A member has one connection at a time. A process gives up its connection before it makes another, so if the first
- * one still answers, the second is from a clone: a process on a copy of the member's disk, which could vote twice.
+ * one still answers, two processes have the member's disk, and could vote twice. {@link Rivals} decides between them.
  */
 final class PeerPort {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);
@@ -53,6 +56,7 @@ final class PeerPort {
     private static final int CONNECTIONS_MAX = 1_024;
 
     private final PeerEndpoint endpoint;
+    private final Rivals rivals;
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     /** The connected members' connections. Used on the event loop only. */
@@ -60,7 +64,8 @@ final class PeerPort {
 
     private @Nullable Channel listening;
 
-    PeerPort(PeerEndpoint endpoint) {
+    PeerPort(PeerEndpoint endpoint, Rivals rivals) {
+        this.rivals = rivals;
         this.endpoint = endpoint;
     }
 
@@ -140,6 +145,15 @@ final class PeerPort {
                 .filter(connection -> connection.getValue().isOf(hello))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private PeerHello helloOf(Channel connection) {
+        return requireNonNull(requireNonNull(members.get(connection)).accepted);
+    }
+
+    private void replace(Channel rival, PeerHello member) {
+        rivals.replaced(helloOf(rival), member);
+        rival.close();
     }
 
     private final class RequestReader extends SimpleChannelInboundHandler<ByteBuf> {
@@ -294,18 +308,20 @@ final class PeerPort {
                 validate(context, hello);
                 return;
             }
-            rival.isInUse(first).thenAccept(inUse -> {
-                if (inUse) {
-                    reject(
-                            context,
-                            hello.memberId(),
-                            "member " + Long.toHexString(hello.memberId()) + " is running already, from "
-                                    + first.remoteAddress() + ": this is a second process on a copy of its data"
-                                    + " directory. Stop it; a new member begins with an empty directory");
-                } else {
-                    validate(context, hello);
-                }
-            });
+            PeerHello connected = helloOf(first);
+            String reason = "member " + Long.toHexString(hello.memberId()) + " is running already, from "
+                    + first.remoteAddress() + " with the peer URL '" + connected.peerUrl() + "': a second process has"
+                    + " a copy of its data directory. The member is the one at the URL in 'mandate member list'";
+            rival.isInUse(first)
+                    .thenCompose(inUse ->
+                            inUse ? rivals.judge(connected, hello) : CompletableFuture.completedFuture(Newcomer.MEMBER))
+                    .thenAccept(newcomer -> {
+                        switch (newcomer) {
+                            case MEMBER -> validate(context, hello);
+                            case SUSPECT -> reject(context, hello.memberId(), reason);
+                            case COPY -> reject(context, hello.memberId(), reason, Frame.COPY);
+                        }
+                    });
         }
 
         /**
@@ -322,7 +338,7 @@ final class PeerPort {
                             decoder.handshakeDone(checksums);
                             member = hello.memberId();
                             accepted = hello;
-                            rivalsOf(hello).forEach(Channel::close);
+                            rivalsOf(hello).forEach(rival -> replace(rival, hello));
                             members.put(context.channel(), this);
                             context.channel().closeFuture().addListener(closed -> members.remove(context.channel()));
                             context.writeAndFlush(
@@ -337,12 +353,15 @@ final class PeerPort {
 
         /** @param rejected the member's id, 0 if it is unknown */
         private void reject(ChannelHandlerContext context, long rejected, String reason) {
+            reject(context, rejected, reason, endpoint.rules().isRemoved(rejected) ? Frame.REMOVED : 0);
+        }
+
+        private void reject(ChannelHandlerContext context, long rejected, String reason, long id) {
             LOG.warn(
                     "peer-rejected from={} member={} reason={}",
                     context.channel().remoteAddress(),
                     rejected == 0 ? "unknown" : Long.toHexString(rejected),
                     Quoted.of(reason));
-            long id = endpoint.rules().isRemoved(rejected) ? Frame.REMOVED : 0;
             context.writeAndFlush(first(Frame.text(context.alloc(), Frame.KIND_REFUSED, id, reason)))
                     .addListener(ChannelFutureListener.CLOSE);
         }

@@ -23,4 +23,14 @@ public interface PeerRules {
     default boolean isCertified(Predicate<String> isValidFor, @Nullable PeerHello hello) {
         return false;
     }
+
+    /** Of two processes with one member's disk, the one with the lower rank is the member. Must not block. */
+    default int rankOfUrl(PeerHello process) {
+        return 0;
+    }
+
+    /** Whether this node follows a leader, and knows the latest members. Must not block. */
+    default boolean isUpToDate() {
+        return false;
+    }
 }

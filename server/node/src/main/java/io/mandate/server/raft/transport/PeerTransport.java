@@ -60,9 +60,11 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
             UnaryOperator<InetSocketAddress> resolver) {
         this.endpoint =
                 new PeerEndpoint(hello, rules, security, eventLoop, resolver, new TransportMeters(others.keySet()));
-        this.port = new PeerPort(endpoint);
+        Rivals rivals = new Rivals(endpoint, links);
+        this.port = new PeerPort(endpoint, rivals);
         others.forEach((member, address) -> addLink(member, List.of(address)));
         endpoint.handle(0, PeerEndpoint.PING, CompletableFuture::completedFuture);
+        endpoint.handle(0, Rivals.IS_CONNECTED, rivals::answer);
     }
 
     /**

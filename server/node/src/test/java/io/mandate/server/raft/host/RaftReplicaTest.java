@@ -22,7 +22,6 @@ import io.mandate.server.raft.ReplicationException.Kind;
 import io.mandate.server.raft.StateMachineListener;
 import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
-import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.leader.NoLeaderWarning;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,11 +221,10 @@ class RaftReplicaTest {
     @Test
     void aDataDirectoryOfAnotherMemberIsRefused() {
         try (TestCluster cluster = new TestCluster(directory, 2, 200)) {
-            Identity one = Identity.open(cluster.options(1, false));
-            one.initialize();
-            one.close();
+            cluster.start(1, false);
+            cluster.stop(1);
             ReplicaOptions confused = cluster.options(2, "member-1", false, 1);
-            assertThatThrownBy(() -> new RaftHost(confused))
+            assertThatThrownBy(() -> cluster.start(2, confused))
                     .isInstanceOf(IdentityException.class)
                     .hasMessageContaining("belongs to another node");
         }

@@ -1,0 +1,37 @@
+package io.mandate.server.raft.identity;
+
+import io.mandate.server.meter.Quoted;
+import io.mandate.server.raft.ReplicaOptions;
+import java.nio.file.Path;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A durable mark on a data directory that has run beside the member from which it was copied. A node with the mark does
+ * not tell the members where it is, so it cannot pass for that member at a new address while the member is down. It
+ * takes part only if the cluster has its peer URL for the member, and the mark is then deleted.
+ */
+public final class CopiedDisk {
+    static final String FILE = "copy-of-member";
+
+    private static final Logger LOG = LoggerFactory.getLogger(CopiedDisk.class);
+
+    private CopiedDisk() {}
+
+    /** Marks the directory, and waits for an fsync. */
+    public static void mark(Path dataDirectory, String proof) {
+        DurableProperties.write(dataDirectory.resolve(FILE), Map.of("proof", proof));
+    }
+
+    static void warn(ReplicaOptions node, String peerUrl) {
+        LOG.warn("disk-is-copy data-dir={} remedy={}", node.dataDirectory(), Quoted.of(remedy(node, peerUrl)));
+    }
+
+    /** What the operator of a copy at this peer URL can do. */
+    public static String remedy(ReplicaOptions node, String peerUrl) {
+        return "To use this copy as a separate store, start it with --force-new-cluster. To move the member here, stop"
+                + " the other process, and run 'mandate member update " + Long.toHexString(node.memberId()) + " "
+                + peerUrl + "'";
+    }
+}

@@ -1,0 +1,86 @@
+package io.mandate.server.raft.transport;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which of two running processes is the member, when one of them has a copy of the other's disk. The member is
+ * the process at the member's address, whichever connected first. Used on the event loop.
+ */
+final class Rivals {
+    /** The kind of call that asks a process whether it has a connection to the member whose id is the request. */
+    static final int IS_CONNECTED = 31;
+
+    private static final long ANSWER_MILLIS_MAX = 1_000;
+    private static final byte[] YES = {1};
+    private static final byte[] NO = {0};
+
+    /** What the process is that wants the place of the connected one. */
+    enum Newcomer {
+        /** It gets the place. The other process is judged when it connects again. */
+        MEMBER,
+        /** It is refused, and tries again. */
+        SUSPECT,
+        /** It is refused, and told to end. */
+        COPY
+    }
+
+    private final PeerEndpoint endpoint;
+    private final Map<Long, PeerLink> links;
+
+    Rivals(PeerEndpoint endpoint, Map<Long, PeerLink> links) {
+        this.endpoint = endpoint;
+        this.links = links;
+    }
+
+    /** Judges a newcomer while the connected process runs. Completes on the event loop. */
+    CompletableFuture<Newcomer> judge(PeerHello connected, PeerHello newcomer) {
+        PeerRules rules = endpoint.rules();
+        PeerLink link = links.get(connected.memberId());
+        int order = Integer.compare(rules.rankOfUrl(newcomer), rules.rankOfUrl(connected));
+        if (order == 0 || connected.peerUrl().isEmpty() || newcomer.peerUrl().isEmpty()) {
+            return askAtAddress(link, order < 0 ? Newcomer.MEMBER : Newcomer.SUSPECT);
+        }
+        if (order < 0) {
+            return CompletableFuture.completedFuture(Newcomer.MEMBER);
+        }
+        boolean isCertain = rules.isUpToDate() && link != null && link.reaches(connected);
+        return CompletableFuture.completedFuture(isCertain ? Newcomer.COPY : Newcomer.SUSPECT);
+    }
+
+    /**
+     * Asks the process that this node reaches whether it is the connected one. That never ends a newcomer, which may be
+     * the same process: a node connects twice if two members' URLs lead to this node.
+     */
+    private CompletableFuture<Newcomer> askAtAddress(@Nullable PeerLink link, Newcomer withoutAnswer) {
+        if (link == null) {
+            return CompletableFuture.completedFuture(withoutAnswer);
+        }
+        byte[] self = ByteBuffer.allocate(Long.BYTES)
+                .putLong(endpoint.hello().memberId())
+                .array();
+        return link.call(0, IS_CONNECTED, self, ANSWER_MILLIS_MAX)
+                .thenApply(answer -> Arrays.equals(answer, NO) ? Newcomer.MEMBER : Newcomer.SUSPECT)
+                .exceptionally(unanswered -> withoutAnswer);
+    }
+
+    /** Answers {@link #IS_CONNECTED}. */
+    CompletableFuture<byte[]> answer(byte[] request) {
+        if (request.length != Long.BYTES) {
+            throw new TransportException("a member id of " + request.length + " bytes");
+        }
+        PeerLink link = links.get(ByteBuffer.wrap(request).getLong());
+        return CompletableFuture.completedFuture(link != null && link.isConnected() ? YES : NO);
+    }
+
+    /** A process has taken the place of another one, to which this node must not send any more. */
+    void replaced(PeerHello loser, PeerHello member) {
+        PeerLink link = links.get(member.memberId());
+        if (link != null && link.reaches(loser) && !link.reaches(member)) {
+            link.reconnect();
+        }
+    }
+}
