@@ -25,7 +25,6 @@ import picocli.CommandLine.Spec;
         name = "mandate",
         description = "Leader election that cannot corrupt your data, on a store that speaks etcd v3.",
         mixinStandardHelpOptions = true,
-        versionProvider = BuildVersion.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -91,7 +90,7 @@ public final class Main implements Runnable {
     public static CommandLine commandLine(String... arguments) {
         CommandLine commandLine = new CommandLine(new Main());
         Commands.addTo(commandLine, arguments);
-
+        BuildVersion.giveTo(commandLine);
         return LiteralArguments.of(commandLine)
                 .setParameterExceptionHandler((wrong, words) -> WrongUsage.explain(wrong))
                 .setColorScheme(Help.defaultColorScheme(Terminal.OUTPUT.hasColour() ? Help.Ansi.ON : Help.Ansi.OFF))

@@ -24,4 +24,12 @@ class HelpTest {
         assertThat(asked.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(asked.err()).contains("'mandate snapshot' has no command 'sav'", "save");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"server --version", "server -version", "dev -V", "snapshot restore --version"})
+    void subcommandsPrintTheVersionToo(String words) {
+        assertThat(Outcome.of(words.split(" ")).out())
+                .isNotEmpty()
+                .isEqualTo(Outcome.of("--version").out());
+    }
 }
