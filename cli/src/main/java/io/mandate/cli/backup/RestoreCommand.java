@@ -8,6 +8,7 @@ import io.mandate.cli.exit.NodeException;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.cli.logging.Logging;
 import io.mandate.cli.node.MemberFlags;
+import io.mandate.cli.node.RestoreTarget;
 import io.mandate.cli.output.Fields;
 import io.mandate.cli.output.Output;
 import io.mandate.cli.output.Progress;
@@ -25,8 +26,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,6 +47,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Make the data directory of one member of a new cluster, which may have any size. Run this for each "
                     + "member, with the same file and options. Stop all members of the old cluster first.",
+            "",
+            "What the options leave open comes from the node's variables and configuration file, as for 'mandate "
+                    + "server'. With --name, --data-dir and --initial-cluster, no variable is needed or read.",
             "",
             "By default all leases end, and revisions go on above every one that the old cluster can have "
                     + "reached, so no guard sees a smaller fencing token than before. That needs a right clock, and "
@@ -64,17 +72,37 @@ final class RestoreCommand implements Callable<Integer> {
             + " %d. Members that are restored with different lists form separate stores. Unless the cluster is to"
             + " shrink, restore again into an empty directory with the list of all members";
 
+    private static final String UNCHECKED_NOTICE = "mandate: this copy of etcd's database has no checksum, and lacks"
+            + " the writes that were only in etcd's WAL";
+
     @Spec
     private CommandSpec spec;
 
     @Mixin
     private Output output;
 
-    @Parameters(paramLabel = "FILE", description = "The snapshot, of Mandate or of etcd.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The snapshot, of Mandate or of etcd.")
     private Path file;
 
+    @Parameters(
+            index = "1..*",
+            paramLabel = "NODE-FLAG",
+            description = "After --, the flags with which 'mandate server' is started.")
+    private List<String> nodeFlags = new ArrayList<>();
+
+    @SuppressWarnings("unused") // RestoreTarget reads the options that were given.
     @Mixin
     private MemberFlags member;
+
+    @SuppressWarnings("unused") // As above.
+    @Option(names = "--config-file", paramLabel = "FILE", description = "The node's YAML file ($$MANDATE_CONFIG_FILE).")
+    private @Nullable Path configFile;
+
+    @Option(
+            names = "--skip-hash-check",
+            description = "Also take a copy of etcd's member/snap/db, which has no checksum. A wrong checksum is "
+                    + "still refused.")
+    private boolean skipHashCheck;
 
     @Option(
             names = "--bump-revision",
@@ -106,10 +134,12 @@ final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         Logging.silence();
         Recovery recovery = recovery();
-        InitialCluster cluster = member.toCluster(null);
+        RestoreTarget target = RestoreTarget.of(spec.commandLine().getParseResult(), nodeFlags, System.getenv());
+        target.notices().forEach(notice -> spec.commandLine().getErr().println("mandate: " + notice));
+        InitialCluster cluster = target.cluster();
         try (Progress progress = new Progress(spec.commandLine().getErr())) {
             long size = Files.size(file);
-            BackupFile backup = BackupFile.open(file, read -> progress.bytes("checking", read, size));
+            BackupFile backup = open(read -> progress.bytes("checking", read, size));
             int formerMembers = backup.membersOfEtcd();
             DataSize data = BackupSurvey.of(backup, Long.MAX_VALUE, read -> progress.bytes("measuring", read, size))
                     .size();
@@ -118,7 +148,7 @@ final class RestoreCommand implements Callable<Integer> {
                 clusterId = Restore.fromBackup(
                         backup,
                         recovery,
-                        cluster.stopped(member.dataDirectory(), backup.groups()),
+                        cluster.stopped(target.dataDirectory(), backup.groups()),
                         read -> progress.bytes("restoring", read, size));
             } catch (OutOfMemoryError full) {
                 throw HeapAdvice.tooSmall(data);
@@ -138,7 +168,7 @@ final class RestoreCommand implements Callable<Integer> {
             }
             spec.commandLine().getErr().println(HeapAdvice.forNodes(data));
             spec.commandLine().getErr().flush();
-            print(backup, Long.toHexString(clusterId), cluster, data);
+            print(backup, Long.toHexString(clusterId), target, data);
             return ExitCode.OK;
         } catch (IOException failed) {
             throw new NodeException("cannot restore: " + DiskFault.reason(failed));
@@ -147,6 +177,12 @@ final class RestoreCommand implements Callable<Integer> {
         } catch (IdentityException | FailedLogException refused) {
             throw new NodeException(String.valueOf(refused.getMessage()));
         }
+    }
+
+    private BackupFile open(LongConsumer progress) throws IOException {
+        Optional<BackupFile> unchecked = skipHashCheck ? BackupFile.openUnchecked(file, progress) : Optional.empty();
+        unchecked.ifPresent(copy -> spec.commandLine().getErr().println(UNCHECKED_NOTICE));
+        return unchecked.isPresent() ? unchecked.get() : BackupFile.open(file, progress);
     }
 
     private Recovery recovery() {
@@ -162,7 +198,8 @@ final class RestoreCommand implements Callable<Integer> {
                 : recovery.above(Bounds.within("--above-token", aboveToken, 1, RevisionClock.ABOVE_MAX));
     }
 
-    private void print(BackupFile backup, String clusterId, InitialCluster cluster, DataSize data) {
+    private void print(BackupFile backup, String clusterId, RestoreTarget target, DataSize data) {
+        InitialCluster cluster = target.cluster();
         String members = new TreeMap<>(cluster.peerUrls())
                 .entrySet().stream().map(Object::toString).collect(Collectors.joining(","));
         output.print(
@@ -170,14 +207,14 @@ final class RestoreCommand implements Callable<Integer> {
                         .with("taken", backup.takenText())
                         .with("cluster", clusterId)
                         .with("name", cluster.name())
-                        .with("dataDir", member.dataDirectory().toString())
+                        .with("dataDir", target.dataDirectory().toString())
                         .with("initialCluster", members)
                         .with("initialClusterToken", cluster.token())
                         .with("groups", backup.groups())
                         .with("heapMegabytes", data.heapMegabytes()),
                 "restored the data (taken: " + backup.takenText() + ") for cluster " + clusterId
                         + "; every member must print this id. Start it with your other settings and:",
-                "mandate server --name " + cluster.name() + " --data-dir " + member.dataDirectory()
+                "mandate server --name " + cluster.name() + " --data-dir " + target.dataDirectory()
                         + " --listen-peer-urls " + cluster.peerUrls().get(cluster.name()) + " --initial-cluster "
                         + members
                         + " --initial-cluster-token " + cluster.token() + " --groups " + backup.groups());

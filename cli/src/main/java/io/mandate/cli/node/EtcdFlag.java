@@ -103,12 +103,7 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, S
                             "\\*",
                             Unless.ONLY_TLS,
                             "a node does not check the Host header: use TLS with trusted-ca-file, or set cors",
-                            "host-whitelist"),
-                    refused(
-                            "true",
-                            Unless.NEVER,
-                            "the JSON gateway is always served: remove the setting, and limit browsers with cors",
-                            "enable-grpc-gateway!"))
+                            "host-whitelist"))
             .flatMap(List::stream)
             .toList();
 

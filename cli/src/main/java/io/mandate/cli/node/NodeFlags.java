@@ -188,6 +188,11 @@ final class NodeFlags {
     List<String> corsOrigins;
 
     @Option(
+            names = "--enable-grpc-gateway",
+            description = "With =false, serve no JSON gateway; the node's console then shows nothing (true).")
+    boolean jsonGateway = true;
+
+    @Option(
             names = "--force-new-cluster",
             description = "Become the only member of a new cluster, after the majority is lost for good.")
     boolean forceNewCluster;
@@ -240,6 +245,7 @@ final class NodeFlags {
         parts.forEach(part -> findings.attemptOr(builder, part));
         builder.initialClusterWait(initialClusterWait)
                 .corsOrigins(Set.copyOf(corsOrigins))
+                .jsonGateway(jsonGateway)
                 .forceNewCluster(forceNewCluster);
         NodeOptions options = findings.attempt(peerPort.apply(clientPort.apply(builder))::build);
         return findings.hasFault() ? null : options;
@@ -323,6 +329,12 @@ final class NodeFlags {
         return Stream.concat(tls.faultsOfFiles(), auth.faultsOfFiles())
                 .distinct()
                 .toList();
+    }
+
+    /** The cluster of a node that is not started now. It needs the listen URL only if no other setting has its URL. */
+    InitialCluster toStoppedCluster() {
+        boolean isNamed = member.initialCluster != null || member.initialAdvertisePeerUrls != null;
+        return member.toCluster(isNamed ? null : listenPeerUrl(new Findings()));
     }
 
     /** Members connect to the advertised URL only, so a node needs no other. */

@@ -41,7 +41,7 @@ public final class ServerCommand implements Callable<Integer> {
     private final List<String> arguments = new ArrayList<>();
 
     @Mixin
-    private NodeFlags flags;
+    NodeFlags flags;
 
     @Mixin
     private DryRun dryRun;
@@ -150,9 +150,16 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    private Reading read(List<String> words, Map<String, String> environment) {
+    /** Sets the options of this instance from all sources, without judging them. */
+    SettingSources merge(List<Setting> above, List<String> words, Map<String, String> environment) {
         isMerged = true;
-        SettingSources sources = SettingSources.into(this, words, environment);
+        SettingSources sources = SettingSources.into(this, above, words, environment);
+        flags.member.isDirectoryOfPackage = sources.isOfPackage("data-dir");
+        return sources;
+    }
+
+    private Reading read(List<String> words, Map<String, String> environment) {
+        SettingSources sources = merge(List.of(), words, environment);
         if (logFormat.equals("json")) {
             // Before anything is logged or refused.
             Logging.asJson();
@@ -162,7 +169,6 @@ public final class ServerCommand implements Callable<Integer> {
         dryRun.refuseSnapshotAtStart(findings);
         findings.attempt(logLevel::level);
         findings.attempt(() -> NodeFlags.oneOf("--log-format", logFormat, "console", "json"));
-        flags.member.isDirectoryOfPackage = sources.isOfPackage("data-dir");
         if (!sources.has("initial-cluster-token")) {
             flags.member.useStoredToken();
         }

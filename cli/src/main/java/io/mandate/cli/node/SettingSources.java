@@ -41,10 +41,15 @@ final class SettingSources {
         this.names = new SettingNames(command.getCommandSpec());
     }
 
-    /** Sets the options of {@code flags}. It throws no fault of the configuration, but adds it to the findings. */
-    static SettingSources into(Object flags, List<String> arguments, Map<String, String> environment) {
+    /**
+     * Sets the options of {@code flags}. It throws no fault of the configuration, but adds it to the findings.
+     *
+     * @param above settings that replace those of all sources
+     */
+    static SettingSources into(
+            Object flags, List<Setting> above, List<String> arguments, Map<String, String> environment) {
         SettingSources sources = new SettingSources(LiteralArguments.of(new CommandLine(flags)));
-        sources.merge(arguments, environment);
+        sources.merge(above, arguments, environment);
         sources.convert();
         return sources;
     }
@@ -53,10 +58,12 @@ final class SettingSources {
         return findings;
     }
 
-    private void merge(List<String> arguments, Map<String, String> environment) {
+    private void merge(List<Setting> above, List<String> arguments, Map<String, String> environment) {
         List<Setting> all = new ArrayList<>(SettingVariables.read(environment, names, findings));
         PackageDefaults.removeEmptied(all);
         all.addAll(SettingArguments.read(arguments, names, findings));
+        above.forEach(setting -> all.removeIf(other -> other.name().equals(setting.name())));
+        all.addAll(above);
         all.removeIf(this::isUnset);
         all.sort(Comparator.comparing(Setting::source));
         all.addAll(defaults.readFiles(all, file -> SettingsFile.read(file, names, findings)));
@@ -143,7 +150,13 @@ final class SettingSources {
 
     /** Adds to a message where the flags that it names were set, unless on the command line. */
     String withOrigins(String message) {
-        List<String> origins = FLAG.matcher(message)
+        List<String> origins = originsOf(message);
+        return origins.isEmpty() ? message : message + " (" + String.join(", ", origins) + ")";
+    }
+
+    /** Says where the flags in a text were set, unless on the command line. */
+    List<String> originsOf(String text) {
+        return FLAG.matcher(text)
                 .results()
                 .map(flag -> flag.group().substring(2))
                 .distinct()
@@ -151,7 +164,6 @@ final class SettingSources {
                 .filter(setting -> setting.source() != Source.FLAG || isOfPackage(setting.name()))
                 .map(setting -> "--" + setting.name() + " is set by " + setting.origin())
                 .toList();
-        return origins.isEmpty() ? message : message + " (" + String.join(", ", origins) + ")";
     }
 
     boolean isOfPackage(String name) {

@@ -134,6 +134,7 @@ public final class Node implements AutoCloseable {
         host.start(options.initialClusterWait());
         ClientPort.Content content = new ClientPort.Content(
                 api.services(),
+                options.jsonGateway(),
                 host.replicas(),
                 metrics,
                 api.messageBytesMax(),

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code clientTls}
  * @param givenUpMembers the ids of members whose disks are lost for good; see {@link Builder#givenUpMembers}
  * @param extensiveMetrics whether the metrics include the durations of calls
+ * @param jsonGateway whether the JSON gateway is served
  * @param listenClientUrls the URLs on which the node listens for clients
  * @param advertiseClientUrls the client URLs that the node publishes in the member list
  * @param listenPeerUrl the URL on which the node listens for the other members
@@ -67,7 +68,8 @@ public record NodeOptions(
         Duration initialClusterWait,
         List<URI> listenMetricsUrls,
         Set<Long> givenUpMembers,
-        boolean extensiveMetrics)
+        boolean extensiveMetrics,
+        boolean jsonGateway)
         implements NodeOptionsForwards {
     private static final Duration INITIAL_CLUSTER_WAIT_MAX = Duration.ofDays(365);
 
@@ -113,6 +115,56 @@ public record NodeOptions(
             throw new IllegalArgumentException(
                     "--peer-cert-file needs --peer-trusted-ca-file: members check each other");
         }
+    }
+
+    /** Creates options with the JSON gateway. */
+    public NodeOptions(
+            String name,
+            Path dataDirectory,
+            List<URI> listenClientUrls,
+            List<URI> advertiseClientUrls,
+            URI listenPeerUrl,
+            Map<String, URI> initialCluster,
+            boolean joinExisting,
+            String clusterToken,
+            RaftSettings raft,
+            EtcdApiOptions api,
+            WatchLimits watches,
+            AutoCompaction autoCompaction,
+            @Nullable TlsOptions clientTls,
+            @Nullable TlsOptions peerTls,
+            AuthOptions auth,
+            Set<String> corsOrigins,
+            @Nullable BackupSchedule backups,
+            boolean forceNewCluster,
+            Duration initialClusterWait,
+            List<URI> listenMetricsUrls,
+            Set<Long> givenUpMembers,
+            boolean extensiveMetrics) {
+        this(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                listenPeerUrl,
+                initialCluster,
+                joinExisting,
+                clusterToken,
+                raft,
+                api,
+                watches,
+                autoCompaction,
+                clientTls,
+                peerTls,
+                auth,
+                corsOrigins,
+                backups,
+                forceNewCluster,
+                initialClusterWait,
+                listenMetricsUrls,
+                givenUpMembers,
+                extensiveMetrics,
+                true);
     }
 
     /** Creates options without given-up members and without extensive metrics. */
@@ -294,6 +346,7 @@ public record NodeOptions(
         private Duration initialClusterWait = Duration.ZERO;
         private Set<Long> givenUpMembers = Set.of();
         private boolean extensiveMetrics;
+        private boolean jsonGateway = true;
 
         private Builder(String name, Path dataDirectory) {
             this.name = name;
@@ -429,6 +482,16 @@ public record NodeOptions(
             return this;
         }
 
+        /**
+         * Sets whether the JSON gateway is served, which the node's console needs too. The default is true.
+         *
+         * @since 0.1
+         */
+        public Builder jsonGateway(boolean jsonGateway) {
+            this.jsonGateway = jsonGateway;
+            return this;
+        }
+
         /** Sets the origins whose web pages may call the JSON gateway. The default is {@code "*"}, which allows all. */
         public Builder corsOrigins(Set<String> corsOrigins) {
             this.corsOrigins = corsOrigins;
@@ -491,7 +554,8 @@ public record NodeOptions(
                     initialClusterWait,
                     listenMetricsUrls,
                     givenUpMembers,
-                    extensiveMetrics);
+                    extensiveMetrics,
+                    jsonGateway);
         }
     }
 }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
@@ -47,6 +48,17 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
         return open(file, read -> {});
     }
 
+    /** Opens a copy of etcd's database, which has no checksum; empty if the file is anything else. */
+    public static Optional<BackupFile> openUnchecked(Path file, LongConsumer progress) throws IOException {
+        if (!Files.isRegularFile(file) || !EtcdSnapshot.isOne(file) || EtcdSnapshot.hasChecksum(file)) {
+            return Optional.empty();
+        }
+        try (DataInputStream in = stream(file)) {
+            String digest = HexFormat.of().formatHex(sumOf(in, Files.size(file), progress));
+            return Optional.of(new BackupFile(file, 0, Instant.EPOCH, 1, digest));
+        }
+    }
+
     /** As {@link #open(Path)}, and reports how many bytes have been read. */
     public static BackupFile open(Path file, LongConsumer progress) throws IOException {
         try (DataInputStream in = stream(file)) {
@@ -55,7 +67,11 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
                 return new BackupFile(file, 0, Instant.EPOCH, 1, verifiedDigest(file, progress));
             }
             if (magic != Backup.MAGIC && EtcdSnapshot.isOne(file)) {
-                EtcdSnapshot.requireWhole(file);
+                if (!EtcdSnapshot.hasChecksum(file)) {
+                    throw new IOException(file + " is a bbolt database that does not end with its checksum. A copy of"
+                            + " etcd's member/snap/db has none, and may lack the last writes: use the file of 'etcdctl"
+                            + " snapshot save', or restore this one with --skip-hash-check");
+                }
                 return new BackupFile(file, 0, Instant.EPOCH, 1, verifiedDigest(file, progress));
             }
             if (magic != Backup.MAGIC) {
@@ -130,15 +146,18 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
         return clusterId == 0 ? "unknown" : Long.toHexString(clusterId);
     }
 
-    private static String verifiedDigest(Path file, LongConsumer progress) throws IOException {
+    private static byte[] sumOf(DataInputStream in, long bytes, LongConsumer progress) throws IOException {
         MessageDigest digest = Sha256.digest();
+        for (long left = bytes; left > 0; left -= READ_BYTES) {
+            progress.accept(bytes - left);
+            digest.update(in.readNBytes((int) Math.min(left, READ_BYTES)));
+        }
+        return digest.digest();
+    }
+
+    private static String verifiedDigest(Path file, LongConsumer progress) throws IOException {
         try (DataInputStream in = stream(file)) {
-            long size = Files.size(file);
-            for (long left = size - Sha256.BYTES; left > 0; left -= READ_BYTES) {
-                progress.accept(size - left);
-                digest.update(in.readNBytes((int) Math.min(left, READ_BYTES)));
-            }
-            byte[] sum = digest.digest();
+            byte[] sum = sumOf(in, Files.size(file) - Sha256.BYTES, progress);
             if (!Arrays.equals(sum, in.readAllBytes())) {
                 throw new IOException(file + " is damaged or incomplete: its checksum is wrong. Use another snapshot");
             }

@@ -94,6 +94,7 @@ class LongAnswersTest {
                 List.of(new ClientPort.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, null)),
                 new ClientPort.Content(
                         small.api.services(),
+                        true,
                         small.replicas,
                         small.metrics,
                         small.api.messageBytesMax(),

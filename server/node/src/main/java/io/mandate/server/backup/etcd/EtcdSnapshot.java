@@ -37,20 +37,16 @@ public final class EtcdSnapshot {
     }
 
     /**
-     * Checks that a file has the length that its header names, which tells more than a wrong checksum does.
+     * Whether a checksum follows the database. A copy of etcd's {@code member/snap/db} has none.
      *
-     * @throws IOException if it has not; the message says why
+     * @throws IOException if the database is cut off
      */
-    public static void requireWhole(Path file) throws IOException {
+    public static boolean hasChecksum(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
-            if (channel.size() - new BoltPages(channel, read -> {}).sizeBytes() == Sha256.BYTES) {
-                return;
-            }
+            return channel.size() - new BoltPages(channel, read -> {}).sizeBytes() == Sha256.BYTES;
         } catch (MalformedDataException | UnknownContentException refused) {
             throw refusal(file, refused);
         }
-        throw new IOException(file + " is a bbolt database that does not end with its checksum. A copy of etcd's"
-                + " member/snap/db has none, and may lack the last writes: use the file of 'etcdctl snapshot save'");
     }
 
     /**

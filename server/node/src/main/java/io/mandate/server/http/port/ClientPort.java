@@ -82,6 +82,7 @@ public final class ClientPort implements AutoCloseable {
     /**
      * The services, metrics and versions that the port serves.
      *
+     * @param jsonGateway whether the services can be called with JSON too
      * @param replicas the replicas of all groups, indexed by their numbers
      * @param metrics the node's metrics; the port adds its own to them
      * @param messageBytesMax the largest gRPC message accepted
@@ -93,6 +94,7 @@ public final class ClientPort implements AutoCloseable {
      */
     public record Content(
             List<ServerServiceDefinition> services,
+            boolean jsonGateway,
             List<? extends Replica> replicas,
             TextMetrics metrics,
             int messageBytesMax,
@@ -145,7 +147,8 @@ public final class ClientPort implements AutoCloseable {
         OpenConnections connections = new OpenConnections(limits.connectionsMax(), content.metrics());
         GrpcMeters meters =
                 new GrpcMeters(content.services(), content.metrics(), content.refusals(), content.timesCalls());
-        JsonGateway gateway = new JsonGateway(content.services(), meters, content.messageBytesMax(), memory);
+        JsonGateway gateway = new JsonGateway(
+                content.jsonGateway() ? content.services() : List.of(), meters, content.messageBytesMax(), memory);
         HttpConnection.Site site = new HttpConnection.Site(
                 Pages.byPath(content.replicas(), content.metrics(), content.etcdVersion(), content.ownVersion()),
                 gateway,

@@ -187,6 +187,7 @@ class ClientPortTest {
     void anAddressInUseIsNamed() {
         ClientPort.Content content = new ClientPort.Content(
                 List.of(),
+                true,
                 List.of(port.replica),
                 new TextMetrics(),
                 PortFixture.MESSAGE_BYTES_MAX,

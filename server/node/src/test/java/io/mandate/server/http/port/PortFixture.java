@@ -110,6 +110,7 @@ public final class PortFixture implements AutoCloseable {
                 List.of(new ClientPort.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, null));
         ClientPort.Content content = new ClientPort.Content(
                 List.of(new CountingKv().bindService(), new IdleWatch().bindService()),
+                true,
                 replicas,
                 metrics,
                 messageBytesMax,

@@ -1,0 +1,102 @@
+package io.mandate.cli.node;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mandate.cli.exit.SettingException;
+import io.mandate.server.InitialCluster;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * The member that a restore makes. What its flags leave open comes from the node's own sources, so that the node finds
+ * the data.
+ *
+ * @param notices which settings were taken from those sources, or why they were not
+ */
+public record RestoreTarget(InitialCluster cluster, Path dataDirectory, List<String> notices) {
+    private static final List<String> SHARED = List.of(
+            "--name",
+            "--data-dir",
+            "--initial-cluster",
+            "--initial-cluster-token",
+            "--initial-advertise-peer-urls",
+            "--listen-peer-urls");
+
+    /** With these, a restore does not depend on the machine on which it runs. */
+    private static final Set<String> SUFFICIENT = Set.of("--name", "--data-dir", "--initial-cluster");
+
+    private static final String FILE = "--config-file";
+
+    /**
+     * Finds the member.
+     *
+     * @param restore the flags of the restore, which rank first
+     * @param nodeFlags the words after {@code mandate server}
+     * @throws SettingException if the settings name no member, or leave its directory in doubt
+     */
+    public static RestoreTarget of(ParseResult restore, List<String> nodeFlags, Map<String, String> environment) {
+        Map<String, String> given = new LinkedHashMap<>();
+        for (OptionSpec option : restore.matchedOptions()) {
+            if (isShared(option.longestName())) {
+                given.put(option.longestName(), String.join(",", option.stringValues()));
+            }
+        }
+        if ("".equals(given.get("--initial-cluster"))) {
+            throw new SettingException("--initial-cluster is empty: name all members, as in n1=http://10.0.0.1:2380");
+        }
+        boolean namesSources = !nodeFlags.isEmpty() || given.containsKey(FILE);
+        if (!namesSources && given.keySet().containsAll(SUFFICIENT)) {
+            return read(given, List.of(), Map.of());
+        }
+        try {
+            return read(given, nodeFlags, sharedOf(environment));
+        } catch (SettingException misfit) {
+            if (namesSources || !given.containsKey("--data-dir")) {
+                throw misfit;
+            }
+            // The flags may be for another node than this machine's.
+            RestoreTarget alone = read(given, List.of(), Map.of());
+            return new RestoreTarget(
+                    alone.cluster,
+                    alone.dataDirectory,
+                    List.of("only the flags count, and not the node's variables or file: " + misfit.getMessage()));
+        }
+    }
+
+    private static boolean isShared(String flag) {
+        return SHARED.contains(flag) || flag.equals(FILE);
+    }
+
+    /** A variable that has no effect on a restore must not stop it either. */
+    private static Map<String, String> sharedOf(Map<String, String> environment) {
+        Map<String, String> shared = new HashMap<>(environment);
+        shared.keySet()
+                .removeIf(variable -> !isShared(variable.replaceFirst("^(ETCD|MANDATE(_DEFAULT)?)_", "--")
+                        .toLowerCase(Locale.ROOT)
+                        .replace('_', '-')));
+        return shared;
+    }
+
+    private static RestoreTarget read(
+            Map<String, String> given, List<String> nodeFlags, Map<String, String> environment) {
+        ServerCommand node = new ServerCommand();
+        List<Setting> above = given.entrySet().stream()
+                .map(flag ->
+                        new Setting(flag.getKey().substring(2), flag.getValue(), Setting.Source.FLAG, flag.getKey()))
+                .toList();
+        SettingSources sources = node.merge(above, nodeFlags, environment);
+        Findings findings = sources.findings();
+        InitialCluster cluster = findings.attempt(node.flags::toStoppedCluster);
+        Path dataDirectory = findings.attempt(node.flags.member::dataDirectory);
+        findings.requireNoFault(sources::withOrigins);
+        return new RestoreTarget(
+                requireNonNull(cluster), requireNonNull(dataDirectory), sources.originsOf(String.join(" ", SHARED)));
+    }
+}
