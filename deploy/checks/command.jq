@@ -5,4 +5,4 @@ def expand($variables): gsub("\\$\\((?<name>\\w+)\\)"; $variables[.name]);
 | (reduce .env[] as $entry ({};
     . as $known | .[$entry.name] = ($entry.value // $fields[$entry.valueFrom.fieldRef.fieldPath] | expand($known))))
   as $variables
-| ($variables | to_entries[] | "\(.key)=\(.value)"), $entrypoint[], (.args[] | expand($variables))
+| ($variables | to_entries[] | "\(.key)=\(.value)"), (.command // $entrypoint)[], (.args[] | expand($variables))

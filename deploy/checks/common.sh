@@ -43,6 +43,15 @@ prints() { # expected, command
     [ "$("${@:2}")" = "$1" ]
 }
 
+# Runs the commands of a section of the manual on backups, with $scratch/snapshot as their FILE.
+as_in_the_manual() { # heading
+    local commands
+    # shellcheck disable=SC2016 # Markdown's backticks
+    commands=$(sed -n "/^### $1\$/,/^### /p" docs/server/backup.md | sed -n '/^```sh/,/^```$/{/^```/!p}')
+    [ -n "$commands" ] || fail "docs/server/backup.md has no commands under '$1'"
+    eval "${commands//FILE/$scratch/snapshot}" >>"$scratch/manual.log"
+}
+
 # The least Debian with systemd and Java, of this system's release and mirror.
 new_debian() { # directory
     needs mmdebstrap

@@ -24,7 +24,7 @@ build_image() {
     quietly builder config --env PATH=/usr/local/bin:/usr/sbin:/usr/bin "$base"
     quietly builder commit --rm "$base" base
     quietly builder build --isolation chroot --pull-never --build-arg BASE=localhost/base \
-        -f "$PWD/packaging/Dockerfile" -t mandate cli/target
+        -f "$PWD/deploy/Dockerfile" -t mandate cli/target
     builder inspect --type image mandate >"$scratch/image.json"
     root=$(builder mount "$(builder from --pull-never mandate)")
     touch "$scratch/hosts" "$root/etc/hosts"
@@ -87,14 +87,18 @@ probe() { # kind, ordinal
 
 greeting_at() { "$mandate" get greeting --endpoints "${addresses[$1]}:2379" | grep -ow hello; }
 
-check_alone() {
+start_alone() {
     local command
     mapfile -t command < <(image '.Entrypoint[], .Cmd[]')
     run alone "$(image '.Volumes | keys[0]')" "$(image .User)" /proc/self/ns/net "${command[@]}" &
+    alone=$!
+}
+
+check_alone() {
+    start_alone
     await "$mandate" put greeting hello --endpoints 192.0.2.1:2379
-    quietly grep -E '/opt/mandate/lib/.*\.(jsa|aot)' "/proc/$!/maps"
-    expect "the image serves as its user, with its archive of classes" 10001 "$(stat -c %u "/proc/$!")"
-    stop $!
+    quietly grep -E '/opt/mandate/lib/.*\.(jsa|aot)' "/proc/$alone/maps"
+    expect "the image serves as its user, with its archive of classes" 10001 "$(stat -c %u "/proc/$alone")"
 }
 
 check_pods() {
@@ -124,5 +128,8 @@ ok "the Dockerfile builds"
 echo '127.0.0.1 localhost' >"$scratch/hosts"
 ip link add pods address 02:00:00:00:00:01 up type bridge
 ip address add 192.0.2.1/24 dev pods
+. deploy/checks/image-restore.sh
 check_alone
+check_restore_alone
 check_pods
+check_restore_of_pods

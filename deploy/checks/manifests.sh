@@ -49,6 +49,11 @@ YAML
 used_nodes() { kubectl get pods -o jsonpath='{.items[*].spec.nodeName}' | xargs -n 1 | sort | xargs; }
 pod_waits_for_node() { kubectl get pods -o jsonpath='{..message}' | grep anti-affinity; }
 
+make_ready() {
+    kubectl patch pod "$1" --subresource=status \
+        -p '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}'
+}
+
 evict() {
     kubectl create --raw "/api/v1/namespaces/default/pods/$1/eviction" -f - \
         <<<'{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "'"$1"'"}}'
@@ -67,10 +72,31 @@ add_node c
 await prints "a b c" used_nodes
 ok "with three, each has one"
 
-for pod in mandate-{0,1,2}; do
-    quietly kubectl patch pod "$pod" --subresource=status \
-        -p '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}'
-done
+for pod in mandate-{0,1,2}; do quietly make_ready "$pod"; done
 await prints 3 kubectl get poddisruptionbudget mandate -o 'jsonpath={.status.currentHealthy}'
 quietly evict mandate-0
 refused "one pod can be evicted, and no second" "disruption budget" evict mandate-1
+
+# What a kubelet reports: deleted pods are gone, and the others are ready.
+play_kubelet() {
+    while sleep 0.5; do
+        kubectl get pods -o jsonpath='{range .items[*]}{.metadata.name} {.metadata.deletionTimestamp}{"\n"}{end}' |
+            while read -r pod deleted; do
+                if [ -n "$deleted" ]; then kubectl delete pod "$pod" --force; else make_ready "$pod"; fi || true
+            done
+    done
+}
+
+programs() { kubectl get pods -o jsonpath='{.items[*].spec.containers[0].command[0]}'; }
+
+play_kubelet >/dev/null 2>&1 &
+kubectl() {
+    if [ "$1" = exec ]; then
+        expect "no node runs while $3 is restored" "sh sh sh" "$(programs)" >&2
+    else
+        command kubectl "$@"
+    fi
+}
+touch "$scratch/snapshot"
+as_in_the_manual 'In the StatefulSet'
+expect "all pods run nodes again after the manual's restore" "" "$(programs)"
