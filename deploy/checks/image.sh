@@ -122,13 +122,14 @@ check_pods() {
     expect "a pod that has lost its volume gets the data again" hello "$(greeting_at 1)"
 }
 
-kubectl kustomize deploy/kubernetes | kubectl label --local -f - -o json check=1 >"$scratch/manifests.json"
+. deploy/checks/image-restore.sh
+command kubectl kustomize deploy/kubernetes |
+    command kubectl label --local -f - -o json check=1 >"$scratch/manifests.json"
 build_image
 ok "the Dockerfile builds"
 echo '127.0.0.1 localhost' >"$scratch/hosts"
 ip link add pods address 02:00:00:00:00:01 up type bridge
 ip address add 192.0.2.1/24 dev pods
-. deploy/checks/image-restore.sh
 check_alone
 check_restore_alone
 check_pods

@@ -2,8 +2,8 @@ package io.mandate.server.metrics;
 
 import io.mandate.server.meter.Labels;
 import io.mandate.server.meter.TextMetrics;
-import io.mandate.server.raft.transport.TransportMeters;
-import io.mandate.server.raft.transport.TransportMeters.Peer;
+import io.mandate.server.meter.TransportMeters;
+import io.mandate.server.meter.TransportMeters.Peer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;

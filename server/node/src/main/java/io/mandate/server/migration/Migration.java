@@ -2,6 +2,7 @@ package io.mandate.server.migration;
 
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DiskFault;
+import io.mandate.server.files.DurableProperties;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.log.FailedLogException;
 import io.mandate.server.log.SegmentLog;
@@ -10,7 +11,6 @@ import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.host.StoppedNode;
 import io.mandate.server.raft.identity.DirectoryFormat;
-import io.mandate.server.raft.identity.DurableProperties;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.proposal.UnreadableBatchException;
 import java.io.IOException;

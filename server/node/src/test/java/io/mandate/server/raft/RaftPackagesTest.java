@@ -24,7 +24,6 @@ import io.mandate.server.raft.group.RaftReplica;
 import io.mandate.server.raft.host.RaftDriver;
 import io.mandate.server.raft.host.RaftHost;
 import io.mandate.server.raft.host.StoppedNode;
-import io.mandate.server.raft.transport.TransportMeters;
 import java.util.List;
 import java.util.Map;
 
@@ -97,8 +96,7 @@ class RaftPackagesTest {
             .that()
             .resideInAnyPackage("io.mandate.server", "io.mandate.server.metrics")
             .should()
-            .dependOnClassesThat(
-                    INNER.and(not(belongToAnyOf(RaftHost.class, RaftReplica.class, TransportMeters.class))));
+            .dependOnClassesThat(INNER.and(not(belongToAnyOf(RaftHost.class, RaftReplica.class))));
 
     @ArchTest
     static final ArchRule aRestoreAlsoSeesTheStoppedNode = noClasses()

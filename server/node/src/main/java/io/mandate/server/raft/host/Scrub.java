@@ -2,11 +2,11 @@ package io.mandate.server.raft.host;
 
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.FoundDamage;
+import io.mandate.server.files.SmallFile;
 import io.mandate.server.log.LogCheck;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.group.RaftGroup;
-import io.mandate.server.raft.identity.SmallFile;
 import io.mandate.server.raft.loop.LoopTasks;
 import io.mandate.server.raft.snapshot.GroupSnapshots;
 import io.mandate.server.raft.snapshot.SnapshotReader;

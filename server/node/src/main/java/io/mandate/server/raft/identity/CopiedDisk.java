@@ -1,9 +1,11 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.files.DurableProperties;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.ReplicaOptions;
-import java.nio.file.Path;
+import io.mandate.server.raft.transport.PeerListener;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,16 +14,36 @@ import org.slf4j.LoggerFactory;
  * not tell the members where it is, so it cannot pass for that member at a new address while the member is down. It
  * takes part only if the cluster has its peer URL for the member, and the mark is then deleted.
  */
-public final class CopiedDisk {
+public final class CopiedDisk implements PeerListener {
     static final String FILE = "copy-of-member";
 
     private static final Logger LOG = LoggerFactory.getLogger(CopiedDisk.class);
 
-    private CopiedDisk() {}
+    private final ReplicaOptions node;
+    private final String peerUrl;
+    private final CompletableFuture<String> found = new CompletableFuture<>();
 
-    /** Marks the directory, and waits for an fsync. */
-    public static void mark(Path dataDirectory, String proof) {
-        DurableProperties.write(dataDirectory.resolve(FILE), Map.of("proof", proof));
+    /** Creates the listener that marks the directory when a member refuses this node as a copy. */
+    public CopiedDisk(ReplicaOptions node, String peerUrl) {
+        this.node = node;
+        this.peerUrl = peerUrl;
+    }
+
+    /** Completes after that, with the reason why the node must end. */
+    public CompletableFuture<String> found() {
+        return found;
+    }
+
+    @Override
+    public void refusedAsCopy(String reason) {
+        if (found.isDone()) {
+            return;
+        }
+        try {
+            DurableProperties.write(node.dataDirectory().resolve(FILE), Map.of("proof", reason));
+        } finally {
+            found.complete(reason + ". " + remedy(node, peerUrl));
+        }
     }
 
     static void warn(ReplicaOptions node, String peerUrl) {
@@ -29,7 +51,7 @@ public final class CopiedDisk {
     }
 
     /** What the operator of a copy at this peer URL can do. */
-    public static String remedy(ReplicaOptions node, String peerUrl) {
+    private static String remedy(ReplicaOptions node, String peerUrl) {
         return "To use this copy as a separate store, start it with --force-new-cluster. To move the member here, stop"
                 + " the other process, and run 'mandate member update " + Long.toHexString(node.memberId()) + " "
                 + peerUrl + "'";

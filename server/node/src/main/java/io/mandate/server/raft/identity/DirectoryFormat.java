@@ -1,6 +1,7 @@
 package io.mandate.server.raft.identity;
 
 import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.SmallFile;
 import io.mandate.server.raft.IdentityException;
 import java.nio.file.Path;
 import java.util.Map;

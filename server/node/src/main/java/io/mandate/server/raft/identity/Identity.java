@@ -2,7 +2,9 @@ package io.mandate.server.raft.identity;
 
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.files.DiskFault;
+import io.mandate.server.files.DurableProperties;
 import io.mandate.server.files.PrivateFiles;
+import io.mandate.server.files.SmallFile;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.MemberRequest;

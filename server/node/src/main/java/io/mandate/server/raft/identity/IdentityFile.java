@@ -1,6 +1,7 @@
 package io.mandate.server.raft.identity;
 
 import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.DurableProperties;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;

@@ -1,5 +1,7 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.files.DurableProperties;
+import io.mandate.server.files.SmallFile;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.transport.PeerHello;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.files.DurableProperties;
 import io.mandate.server.raft.IdentityException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.identity;
 
+import io.mandate.server.files.DurableProperties;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.mandate.server.raft.identity;
 
 import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.DurableProperties;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

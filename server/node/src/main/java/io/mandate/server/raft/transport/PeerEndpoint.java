@@ -4,6 +4,7 @@ import io.mandate.server.loop.Watched;
 import io.mandate.server.loop.WatchedExecutor;
 import io.mandate.server.meter.LineBudget;
 import io.mandate.server.meter.Quoted;
+import io.mandate.server.meter.TransportMeters;
 import io.mandate.server.raft.transport.PeerNetwork.CallHandler;
 import io.mandate.server.raft.transport.PeerNetwork.MessageReceiver;
 import io.mandate.server.tls.PortTls;
@@ -162,7 +163,7 @@ final class PeerEndpoint {
             ByteBuf sent = response == null
                     ? failureFrame(channel, callId, failure)
                     : responseFrame(channel, kind, callId, response);
-            caller.sentBytes.add(sent.readableBytes());
+            caller.sent(sent.readableBytes());
             channel.writeAndFlush(sent);
         });
     }
@@ -194,7 +195,7 @@ final class PeerEndpoint {
             return;
         }
         if (unwrapped instanceof FrameChecksums.DamageException) {
-            meters.damagedFrames.increment();
+            meters.frameDamaged();
             lines.take(System.nanoTime())
                     .ifPresent(suppressed -> LOG.warn(
                             "peer-frame-damaged from={} cause={} suppressed={} remedy=\"if this recurs, check the"

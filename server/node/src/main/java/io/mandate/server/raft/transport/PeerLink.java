@@ -2,6 +2,7 @@ package io.mandate.server.raft.transport;
 
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Quoted;
+import io.mandate.server.meter.TransportMeters;
 import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
 import io.mandate.server.retry.DoublingDelay;
 import io.mandate.server.tls.PortTls;
@@ -238,12 +239,12 @@ final class PeerLink {
     boolean send(ByteBuf messages) {
         Channel channel = establishedChannel;
         if (channel == null || !channel.isWritable()) {
-            meters.failedSends.increment();
+            meters.sendFailed();
             messages.release();
             return false;
         }
         Frame.finish(messages);
-        meters.sentBytes.add(messages.readableBytes());
+        meters.sent(messages.readableBytes());
         channel.writeAndFlush(messages, channel.voidPromise());
         return true;
     }
@@ -251,13 +252,13 @@ final class PeerLink {
     CompletableFuture<byte[]> call(int group, int kind, byte[] request, long timeoutMillis) {
         Channel channel = establishedChannel;
         if (channel == null || !channel.isWritable() || pending.size() >= CALLS_MAX) {
-            meters.failedSends.increment();
+            meters.sendFailed();
             return CompletableFuture.failedFuture(new TransportException(
                     channel == null ? "not connected to " + peer : "too much is waiting to be sent to " + peer, true));
         }
         long id = nextCallId.incrementAndGet();
         ByteBuf frame = Frame.call(channel.alloc(), kind, id, group, request);
-        meters.sentBytes.add(frame.readableBytes());
+        meters.sent(frame.readableBytes());
         Future<?> timeout = endpoint.eventLoop()
                 .schedule(
                         () -> fail(id, peer + " did not answer within " + timeoutMillis + " ms"),
@@ -267,7 +268,7 @@ final class PeerLink {
         pending.put(id, new Call(response, timeout));
         channel.writeAndFlush(frame).addListener(result -> {
             if (!result.isSuccess()) {
-                meters.failedSends.increment();
+                meters.sendFailed();
                 fail(id, "sending to " + peer + " failed: " + result.cause());
             }
         });
@@ -339,7 +340,7 @@ final class PeerLink {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-            meters.receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
+            meters.received(frame.readableBytes() + Frame.LENGTH_BYTES);
             byte kind = frame.readByte();
             int type = frame.readUnsignedByte();
             long id = frame.readLong();
@@ -394,7 +395,7 @@ final class PeerLink {
                             failures = 0;
                             reached = hello;
                             establishedChannel = channel;
-                            meters.connected = true;
+                            meters.connected();
                             pingLater(channel);
                             channel.pipeline().addFirst(new SilenceDetector());
                             LOG.info("peer-connected peer={} versions={}", peer, hello.versions());
@@ -408,7 +409,7 @@ final class PeerLink {
             Runnable ping = () -> {
                 if (channel.isActive()) {
                     ByteBuf frame = Frame.call(channel.alloc(), PeerEndpoint.PING, PING_ID, 0, new byte[0]);
-                    meters.sentBytes.add(frame.readableBytes());
+                    meters.sent(frame.readableBytes());
                     pinging = true;
                     pingNanos = System.nanoTime();
                     channel.writeAndFlush(frame);
@@ -430,7 +431,7 @@ final class PeerLink {
             }
             if (id == PING_ID && pinging) {
                 pinging = false;
-                meters.roundTrips.observeNanos(System.nanoTime() - pingNanos);
+                meters.roundTrips().observeNanos(System.nanoTime() - pingNanos);
                 pingLater(channel);
                 return;
             }
@@ -453,8 +454,7 @@ final class PeerLink {
             boolean wasEstablished = establishedChannel == context.channel();
             if (wasEstablished) {
                 establishedChannel = null;
-                meters.connected = false;
-                meters.disconnections.increment();
+                meters.disconnected();
                 pending.keySet().forEach(id -> fail(id, "connection to " + peer + " lost"));
                 LOG.info("peer-connection-lost peer={}", peer);
                 endpoint.notifyListeners(listener -> listener.connectionLost(member));

@@ -1,5 +1,6 @@
 package io.mandate.server.raft.transport;
 
+import io.mandate.server.meter.TransportMeters;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.List;

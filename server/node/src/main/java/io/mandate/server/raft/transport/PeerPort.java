@@ -3,6 +3,7 @@ package io.mandate.server.raft.transport;
 import static java.util.Objects.requireNonNull;
 
 import io.mandate.server.meter.Quoted;
+import io.mandate.server.meter.TransportMeters;
 import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
 import io.mandate.server.raft.transport.Rivals.Newcomer;
 import io.mandate.server.tls.CertificateNames;
@@ -201,7 +202,7 @@ final class PeerPort {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-            meters().receivedBytes.add(frame.readableBytes() + Frame.LENGTH_BYTES);
+            meters().received(frame.readableBytes() + Frame.LENGTH_BYTES);
             byte kind = frame.readByte();
             int type = frame.readUnsignedByte();
             long id = frame.readLong();

@@ -1,6 +1,7 @@
 package io.mandate.server.raft.transport;
 
 import io.mandate.server.loop.Watched;
+import io.mandate.server.meter.TransportMeters;
 import io.mandate.server.tls.PortTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;

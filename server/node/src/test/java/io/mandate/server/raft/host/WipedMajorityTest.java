@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.server.LoggedLines;
+import io.mandate.server.files.DurableProperties;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
-import io.mandate.server.raft.identity.DurableProperties;
 import io.mandate.server.raft.identity.KnownDisks;
 import io.mandate.server.raft.transport.PeerHello;
 import io.mandate.server.raft.transport.PeerTransport;

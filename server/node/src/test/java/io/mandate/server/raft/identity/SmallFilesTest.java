@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.server.InitialCluster;
 import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.DurableProperties;
 import io.mandate.server.files.FoundDamage;
+import io.mandate.server.files.SmallFile;
 import io.mandate.server.meter.Repairs;
 import io.mandate.server.raft.ReplicaOptions;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.mandate.server.Eventually;
 import io.mandate.server.FreePorts;
 import io.mandate.server.LoggedLines;
+import io.mandate.server.meter.TransportMeters;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.codec.DecoderException;

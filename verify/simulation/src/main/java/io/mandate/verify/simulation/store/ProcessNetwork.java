@@ -1,10 +1,10 @@
 package io.mandate.verify.simulation.store;
 
+import io.mandate.server.meter.TransportMeters;
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.transport.PeerNetwork;
 import io.mandate.server.raft.transport.PeerVersions;
 import io.mandate.server.raft.transport.TransportException;
-import io.mandate.server.raft.transport.TransportMeters;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.net.InetSocketAddress;

@@ -1,7 +1,5 @@
-package io.mandate.server.raft.identity;
+package io.mandate.server.files;
 
-import io.mandate.server.files.DamagedFileException;
-import io.mandate.server.files.FoundDamage;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +65,7 @@ public final class SmallFile {
     }
 
     /** Replaces one value of a file that has been read. */
-    synchronized void change(String name, String value) {
+    public synchronized void change(String name, String value) {
         Map<String, String> values = new TreeMap<>(Objects.requireNonNull(known));
         values.put(name, value);
         write(values);

@@ -1,8 +1,5 @@
-package io.mandate.server.raft.identity;
+package io.mandate.server.files;
 
-import io.mandate.server.files.DamagedFileException;
-import io.mandate.server.files.DiskFault;
-import io.mandate.server.files.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
-package io.mandate.server.raft.transport;
+package io.mandate.server.meter;
 
-import io.mandate.server.meter.Histogram;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
@@ -11,14 +10,35 @@ import java.util.concurrent.atomic.LongAdder;
 public final class TransportMeters {
     /** The meters of one other member. A connection keeps them, so that no frame needs a look-up. */
     public static final class Peer {
-        final LongAdder sentBytes = new LongAdder();
-        final LongAdder receivedBytes = new LongAdder();
-        final LongAdder failedSends = new LongAdder();
-        final LongAdder disconnections = new LongAdder();
-        final Histogram roundTrips = Histogram.exponential(0.0001, 2, 16);
-        volatile boolean connected;
+        private final LongAdder sentBytes = new LongAdder();
+        private final LongAdder receivedBytes = new LongAdder();
+        private final LongAdder failedSends = new LongAdder();
+        private final LongAdder disconnections = new LongAdder();
+        private final Histogram roundTrips = Histogram.exponential(0.0001, 2, 16);
+        private volatile boolean connected;
 
         private Peer() {}
+
+        public void sent(int bytes) {
+            sentBytes.add(bytes);
+        }
+
+        public void received(int bytes) {
+            receivedBytes.add(bytes);
+        }
+
+        public void sendFailed() {
+            failedSends.increment();
+        }
+
+        public void connected() {
+            connected = true;
+        }
+
+        public void disconnected() {
+            connected = false;
+            disconnections.increment();
+        }
 
         public long sentBytes() {
             return sentBytes.sum();
@@ -47,7 +67,7 @@ public final class TransportMeters {
         }
     }
 
-    final LongAdder damagedFrames = new LongAdder();
+    private final LongAdder damagedFrames = new LongAdder();
     private final LongAdder lateHeartbeats = new LongAdder();
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
     private final Peer unknown = new Peer();
@@ -57,15 +77,15 @@ public final class TransportMeters {
         others.forEach(this::add);
     }
 
-    Peer add(long member) {
+    public Peer add(long member) {
         return peers.computeIfAbsent(member, added -> new Peer());
     }
 
-    void remove(long member) {
+    public void remove(long member) {
         peers.remove(member);
     }
 
-    Peer of(long member) {
+    public Peer of(long member) {
         return peers.getOrDefault(member, unknown);
     }
 
@@ -77,6 +97,10 @@ public final class TransportMeters {
     /** Has the bytes of nodes that are not known as members, as before a handshake. */
     public Peer unknown() {
         return unknown;
+    }
+
+    public void frameDamaged() {
+        damagedFrames.increment();
     }
 
     /** The frames of other nodes that did not match their checksums. */
