@@ -18,6 +18,7 @@
     <api.unstable>true</api.unstable>
     <!-- Javadoc on the class path. -->
     <legacyMode>true</legacyMode>
+    <opentelemetry-agent.version>2.34.0</opentelemetry-agent.version>
   </properties>
 
   <dependencies>
@@ -112,6 +113,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -140,6 +146,30 @@
             </manifestEntries>
           </archive>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-path</id>
+            <phase>none</phase>
+          </execution>
+          <!-- For TracingAgentTest. As a dependency, a build without tests would download it too. -->
+          <execution>
+            <id>agent</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <artifact>io.opentelemetry.javaagent:opentelemetry-javaagent:${opentelemetry-agent.version}</artifact>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.directory}/agent</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -2,6 +2,7 @@ package io.mandate.server.http.call;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.server.memory.Allowance;
 import io.netty.channel.Channel;
 import java.util.Set;
@@ -143,6 +144,21 @@ public final class CallMemory {
                 ? refusal
                 : Status.UNAVAILABLE.withDescription(
                         refusal.getDescription() + ". The request was carried out, and only its answer is dropped");
+    }
+
+    /**
+     * Counts a long answer that cannot be sent in pieces. Returns the reason if there is no room for it.
+     *
+     * @param entries their objects count twice, because the heap's share of answers is half of that of unsent bytes
+     */
+    @Nullable
+    String holdWhole(long wireBytes, long entries) {
+        long bytes = wireBytes + 2 * entries * AnswerSize.KEY_VALUE_BYTES;
+        if (bytes > port.unsent().bytesMax()) {
+            return "the answer needs more than " + port.unsent().bytesMax() + " bytes, and this node cannot send it in"
+                    + " pieces (see long-answers-whole in its log): read in pages (limit)";
+        }
+        return account().tryAdd(bytes) ? null : port.unsent().refusal();
     }
 
     /** Counts a message of a stream until all are {@link #sent}. */

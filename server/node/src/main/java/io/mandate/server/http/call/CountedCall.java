@@ -1,13 +1,16 @@
 package io.mandate.server.http.call;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.mandate.server.memory.LongAnswer;
+import io.mandate.server.memory.LongMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
 
     private final CallMemory memory;
+    private final GrpcInternals grpc;
     private boolean refused;
 
     /** The sender of the last long answer. Most calls have none. */
     private volatile @Nullable PieceSender pieces;
 
-    CountedCall(ServerCall<Object, Object> call, CallMemory memory) {
+    CountedCall(ServerCall<Object, Object> call, CallMemory memory, GrpcInternals grpc) {
         super(call);
         this.memory = memory;
+        this.grpc = grpc;
     }
 
     @Override
@@ -32,7 +37,7 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
             return;
         }
         if (message instanceof LongAnswer answer) {
-            sendInPieces(answer);
+            grpc.framesOf(delegate()).ifPresentOrElse(frames -> sendInPieces(answer, frames), () -> sendWhole(answer));
             return;
         }
         int bytes = ((MessageLite) message).getSerializedSize();
@@ -44,9 +49,13 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
         if (refusal == null) {
             super.sendMessage(message);
         } else {
-            close(refusal, new Metadata());
-            refused = true;
+            refuse(refusal);
         }
+    }
+
+    private void refuse(Status refusal) {
+        close(refusal, new Metadata());
+        refused = true;
     }
 
     /** gRPC tells only whether a stream has less unsent than its threshold, so what is below that is not counted. */
@@ -59,16 +68,48 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
         }
     }
 
-    private void sendInPieces(LongAnswer answer) {
+    /** The service of a stream sees that its answer was aborted, and tells its client. */
+    private void sendWhole(LongAnswer answer) {
+        boolean isOnly = getMethodDescriptor().getType().serverSendsOneMessage();
+        List<LongMessage> messages = answer.messages();
+        long bytes = messages.stream().mapToLong(LongMessage::bytes).sum();
+        String noRoom = memory.holdWhole(
+                bytes, messages.stream().mapToLong(LongMessage::leaves).sum());
+        if (noRoom != null) {
+            answer.abort(noRoom);
+        }
+        List<Message> whole = answer.messages().stream().map(LongMessage::whole).toList();
+        if (answer.failure() == null) {
+            whole.forEach(super::sendMessage);
+            if (!isOnly) {
+                // Counted anew, since the client may have read an earlier message meanwhile, which releases all.
+                memory.sent();
+                memory.holdMessage(bytes);
+            }
+            answer.sent();
+        } else if (isOnly) {
+            Status code = noRoom == null ? Status.UNAVAILABLE : Status.RESOURCE_EXHAUSTED;
+            refuse(code.withDescription("mandate: " + answer.failure()));
+        }
+        if (!isOnly) {
+            releaseIfSent();
+        }
+    }
+
+    private void sendInPieces(LongAnswer answer, GrpcFrames frames) {
         memory.answered();
         Channel connection = Objects.requireNonNull(getAttributes().get(CallConnection.ATTRIBUTE));
-        PieceSender sender = new PieceSender(answer, connection.alloc(), new Frames());
+        PieceSender sender = new PieceSender(answer, connection.alloc(), new Frames(frames));
         pieces = sender;
         sender.start();
     }
 
     private final class Frames implements PieceSender.Wire {
-        private final GrpcFrames frames = new GrpcFrames(delegate());
+        private final GrpcFrames frames;
+
+        Frames(GrpcFrames frames) {
+            this.frames = frames;
+        }
 
         @Override
         public boolean isReady() {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.grpc.ServerCall;
 import io.grpc.internal.AbstractServerStream;
 import io.grpc.internal.WritableBuffer;
 import io.mandate.server.memory.LongAnswer;
@@ -12,16 +11,12 @@ import io.mandate.server.memory.LongMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
-import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the messages of a call in pieces, past grpc-java's framer. The framer copies a whole message into direct
- * buffers before it returns, whatever the client's window is, and gRPC has no API for a part of a message. So this
- * class hands the pieces to the stream as the framer would, which takes three members that are not public. Order, flow
- * control and cancellation stay gRPC's. Not thread-safe.
+ * Writes the messages of a call in pieces, which it hands to the stream as grpc-java's framer would. Order, flow
+ * control and cancellation stay gRPC's. {@link GrpcInternals} has checked what it uses. Not thread-safe.
  */
 final class GrpcFrames {
     private static final int BUFFER_BYTES = 8 << 10;
@@ -29,31 +24,9 @@ final class GrpcFrames {
     private final AbstractServerStream stream;
     private final Constructor<? extends WritableBuffer> frame;
 
-    /** Takes over a call of gRPC's own class, which has sent its headers. */
-    GrpcFrames(ServerCall<?, ?> call) {
-        try {
-            stream = (AbstractServerStream) field(call, "stream").get(call);
-            frame = opened(Class.forName("io.grpc.netty.NettyWritableBuffer")
-                    .asSubclass(WritableBuffer.class)
-                    .getDeclaredConstructor(ByteBuf.class));
-            field(call, "messageSent").setBoolean(call, true);
-        } catch (ReflectiveOperationException changed) {
-            throw unsupported(changed);
-        }
-    }
-
-    private static Field field(ServerCall<?, ?> call, String name) throws NoSuchFieldException {
-        return opened(call.getClass().getDeclaredField(name));
-    }
-
-    private static <T extends AccessibleObject> T opened(T member) {
-        member.setAccessible(true);
-        return member;
-    }
-
-    private static IllegalStateException unsupported(ReflectiveOperationException cause) {
-        return new IllegalStateException(
-                "long answers need the version of grpc-java that Mandate was built with", cause);
+    GrpcFrames(AbstractServerStream stream, Constructor<? extends WritableBuffer> frame) {
+        this.stream = stream;
+        this.frame = frame;
     }
 
     /** Sends a piece, and releases it. */
@@ -61,9 +34,9 @@ final class GrpcFrames {
         int bytes = piece.readableBytes();
         try {
             stream.deliverFrame(frame.newInstance(piece), false, true, 0);
-        } catch (ReflectiveOperationException changed) {
+        } catch (ReflectiveOperationException failed) {
             piece.release();
-            throw unsupported(changed);
+            throw new IllegalStateException("gRPC has not taken a piece of an answer", failed);
         }
         stream.statsTraceContext().outboundUncompressedSize(bytes);
     }

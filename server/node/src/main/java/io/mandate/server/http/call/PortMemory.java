@@ -13,6 +13,7 @@ public record PortMemory(
         Allowance streams,
         RequestQueue requests,
         UnsentAnswers unsent,
+        GrpcInternals grpc,
         Refusals refusals) {
 
     public static PortMemory of(MemoryBudget budget, Refusals refusals, BooleanSupplier answersWait) {
@@ -22,6 +23,7 @@ public record PortMemory(
                 budget.allowance(Share.STREAMS),
                 new RequestQueue(budget),
                 new UnsentAnswers(budget.allowance(Share.UNSENT), refusals, answersWait, System::nanoTime),
+                new GrpcInternals(),
                 refusals);
     }
 }

@@ -184,7 +184,7 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
                     transport.getMethodDescriptor(),
                     Objects.requireNonNull(transport.getAttributes().get(CallConnection.ATTRIBUTE)),
                     () -> context.run(this::onReady));
-            this.call = new CountedCall(transport, memory);
+            this.call = new CountedCall(transport, memory, port.grpc());
         }
 
         void start(Metadata metadata) {

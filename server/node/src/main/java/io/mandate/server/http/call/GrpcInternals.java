@@ -1,0 +1,97 @@
+package io.mandate.server.http.call;
+
+import io.grpc.ForwardingServerCall;
+import io.grpc.ServerCall;
+import io.grpc.internal.AbstractServerStream;
+import io.grpc.internal.StatsTraceContext;
+import io.grpc.internal.WritableBuffer;
+import io.mandate.server.meter.Quoted;
+import io.netty.buffer.ByteBuf;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reaches the stream below a call, through members of grpc-java that are not public. gRPC has no API for a part of a
+ * message, and its framer copies a whole one into direct buffers, whatever the client's window is. The members are
+ * looked up when a port starts. Without them, long answers are sent whole. Thread-safe.
+ */
+final class GrpcInternals {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcInternals.class);
+
+    private final AtomicBoolean warned = new AtomicBoolean();
+    private final @Nullable Members members;
+
+    GrpcInternals() {
+        Members found = null;
+        try {
+            found = new Members();
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError otherVersion) {
+            warn(otherVersion);
+        }
+        members = found;
+    }
+
+    /** Takes over a call that has sent its headers. Empty if its stream is out of reach. */
+    Optional<GrpcFrames> framesOf(ServerCall<?, ?> call) {
+        try {
+            return members == null ? Optional.empty() : Optional.of(members.framesOf(call));
+        } catch (ReflectiveOperationException | ClassCastException unknownWrapper) {
+            warn(unknownWrapper);
+            return Optional.empty();
+        }
+    }
+
+    private void warn(Throwable cause) {
+        if (!warned.getAndSet(true)) {
+            LOG.warn(
+                    "long-answers-whole cause={} consequence=\"answers over gRPC above a quarter of the memory are"
+                            + " refused\" remedy=\"use Mandate's version of grpc-java, or keep agents off gRPC\"",
+                    Quoted.of(cause));
+        }
+    }
+
+    /** A class of its own, so that the outer one links without gRPC's internal types. */
+    private static final class Members {
+        private final Class<?> ownCall = Class.forName("io.grpc.internal.ServerCallImpl");
+        private final Field stream = opened(ownCall.getDeclaredField("stream"));
+        private final Field messageSent = opened(ownCall.getDeclaredField("messageSent"));
+        private final Method delegate = opened(ForwardingServerCall.class.getDeclaredMethod("delegate"));
+        private final Constructor<? extends WritableBuffer> frame =
+                opened(Class.forName("io.grpc.netty.NettyWritableBuffer")
+                        .asSubclass(WritableBuffer.class)
+                        .getDeclaredConstructor(ByteBuf.class));
+
+        /** Also looks for the methods that are called directly, which would fail only in the middle of an answer. */
+        @SuppressWarnings("ReturnValueIgnored")
+        Members() throws ReflectiveOperationException {
+            AbstractServerStream.class.getMethod(
+                    "deliverFrame", WritableBuffer.class, boolean.class, boolean.class, int.class);
+            AbstractServerStream.class.getMethod("statsTraceContext");
+            StatsTraceContext.class.getMethod("outboundMessage", int.class);
+            StatsTraceContext.class.getMethod("outboundUncompressedSize", long.class);
+        }
+
+        private static <T extends AccessibleObject> T opened(T member) {
+            member.setAccessible(true);
+            return member;
+        }
+
+        /** A Java agent adds its interceptors to every server, and they wrap gRPC's call. */
+        GrpcFrames framesOf(ServerCall<?, ?> outermost) throws ReflectiveOperationException {
+            Object call = outermost;
+            while (call instanceof ForwardingServerCall) {
+                call = delegate.invoke(call);
+            }
+            AbstractServerStream below = (AbstractServerStream) stream.get(ownCall.cast(call));
+            messageSent.setBoolean(call, true);
+            return new GrpcFrames(below, frame);
+        }
+    }
+}
