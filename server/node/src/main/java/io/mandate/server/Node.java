@@ -13,6 +13,7 @@ import io.mandate.server.etcd.InProcessServer;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.http.port.ClientPort;
+import io.mandate.server.http.port.GrpcNegotiation;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.loop.SharedEventLoop;
 import io.mandate.server.memory.Allowance;
@@ -195,10 +196,11 @@ public final class Node implements AutoCloseable {
      * @throws DamagedFileException if a file is damaged and the other members have not repaired the node within 20
      *     seconds. For a file of the Raft log, the exception is a {@link io.mandate.server.log.DamagedLogException}
      * @throws IOException if an address or the disk cannot be used; the message says which
-     * @throws IllegalStateException if the application's Netty is older than 4.2
+     * @throws IllegalStateException if the application's Netty is older than 4.2, or its grpc-java does not fit
      */
     public static Node start(NodeOptions options) throws IOException {
         NettyVersion.requireSupported();
+        GrpcNegotiation.requireSupported();
         LOG.info(
                 "starting name={} data-dir={} cluster={} groups={}",
                 options.name(),

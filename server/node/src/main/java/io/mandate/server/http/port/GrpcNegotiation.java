@@ -1,0 +1,38 @@
+package io.mandate.server.http.port;
+
+import io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.ProtocolNegotiationEvent;
+
+/**
+ * Tries the internal API of grpc-java on which {@link ProtocolSniffer} stands. A port without that API would have no
+ * TLS, no HTTP/1.1 and no limits, so the node does not start.
+ */
+public final class GrpcNegotiation {
+    private GrpcNegotiation() {}
+
+    /** Throws an {@link IllegalStateException} if the application's grpc-java lacks the API. */
+    public static void requireSupported() {
+        try {
+            Trial.run();
+        } catch (LinkageError otherVersion) {
+            throw new IllegalStateException(
+                    "a node cannot serve clients with this application's grpc-netty (" + otherVersion
+                            + "): import io.grpc:grpc-bom in the version on which mandate-server depends",
+                    otherVersion);
+        }
+    }
+
+    /** A class of its own, so that the outer one links without gRPC's internal types. */
+    private static final class Trial {
+        /** Binds nothing. */
+        @SuppressWarnings("CheckReturnValue")
+        static void run() {
+            NettyServerBuilder.forPort(0).protocolNegotiator(InternalProtocolNegotiators.serverPlaintext());
+            ProtocolNegotiationEvent event = InternalProtocolNegotiationEvent.getDefault();
+            InternalProtocolNegotiationEvent.withAttributes(
+                    event, InternalProtocolNegotiationEvent.getAttributes(event));
+        }
+    }
+}
