@@ -12,7 +12,6 @@ import io.grpc.Status;
 import io.mandate.server.raft.GroupNumber;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Dispatches each call to the services of the group that its metadata name ({@code mandate-group}), by default group 0,
@@ -60,8 +59,11 @@ public final class GroupDispatch<ReqT, RespT> implements ServerCallHandler<ReqT,
     @SuppressWarnings("unchecked") // a method's types are those of its descriptor, which all groups share
     private static <ReqT, RespT> ServerCallHandler<ReqT, RespT> handler(
             ServerServiceDefinition service, MethodDescriptor<ReqT, RespT> method) {
-        return ((ServerMethodDefinition<ReqT, RespT>)
-                        Objects.requireNonNull(service.getMethod(method.getFullMethodName())))
+        return ((ServerMethodDefinition<ReqT, RespT>) service.getMethods().stream()
+                        .filter(each ->
+                                each.getMethodDescriptor().getFullMethodName().equals(method.getFullMethodName()))
+                        .findFirst()
+                        .orElseThrow())
                 .getServerCallHandler();
     }
 

@@ -1,7 +1,5 @@
 package io.mandate.server.memory;
 
-import io.netty.util.internal.PlatformDependent;
-
 /**
  * Divides the memory of a node into {@linkplain Share shares}. Members may have different budgets, so a budget decides
  * what a node admits and answers, and never how an entry of the log changes the data.
@@ -36,7 +34,7 @@ public record MemoryBudget(long heapBytes, long directBytes) {
     /** All that this JVM may use. Direct memory beyond the size of the heap is left to the pools of buffers. */
     public static MemoryBudget ofThisJvm() {
         long heapBytes = Runtime.getRuntime().maxMemory();
-        return new MemoryBudget(heapBytes, Math.min(heapBytes, PlatformDependent.maxDirectMemory()));
+        return new MemoryBudget(heapBytes, Math.min(heapBytes, DirectMemory.BYTES_MAX));
     }
 
     /** The size of a share, for all groups together. */
