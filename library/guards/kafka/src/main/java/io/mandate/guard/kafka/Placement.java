@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -69,12 +68,7 @@ record Placement(List<ProducerRecord<byte[], byte[]>> records, Set<TopicPartitio
         /** Null leaves the choice to the producer. */
         @Nullable
         Integer choose(byte @Nullable [] key) {
-            try {
-                return key == null ? refuge : Integer.valueOf(BuiltInPartitioner.partitionForKey(key, all.size()));
-            } catch (LinkageError moved) {
-                // That class is no public API, and a later client may lack it.
-                return null;
-            }
+            return key == null ? refuge : Integer.valueOf(KeyHash.partition(key, all.size()));
         }
     }
 }
