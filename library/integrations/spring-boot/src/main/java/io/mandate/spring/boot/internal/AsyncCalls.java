@@ -1,6 +1,7 @@
 package io.mandate.spring.boot.internal;
 
 import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -24,6 +25,12 @@ final class AsyncCalls {
 
     private static final String DECORATOR = "taskDecorator";
 
+    private static final CallerWarning NOT_FOLLOWED = new CallerWarning(
+            AsyncCalls.class,
+            "executor-not-followed",
+            "with this version of Spring, a guarded job may not know the tasks that it gives to this executor",
+            "upgrade Mandate, or use an @Async method");
+
     private AsyncCalls() {}
 
     static boolean areMadeBy(Advised proxy) {
@@ -33,9 +40,11 @@ final class AsyncCalls {
     /** Spring has no getter for the decorator that the application may have set. */
     static void decorate(Object executor) {
         DirectFieldAccessor fields = new DirectFieldAccessor(executor);
-        if (fields.isReadableProperty(DECORATOR)) {
+        if (fields.getPropertyType(DECORATOR) == TaskDecorator.class) {
             TaskDecorator own = fields.getPropertyValue(DECORATOR) instanceof TaskDecorator set ? set : task -> task;
             fields.setPropertyValue(DECORATOR, (TaskDecorator) task -> handOverTask(own.decorate(task)));
+        } else {
+            NOT_FOLLOWED.log("type=" + executor.getClass().getName());
         }
     }
 

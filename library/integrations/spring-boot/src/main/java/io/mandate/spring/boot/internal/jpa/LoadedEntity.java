@@ -21,7 +21,6 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.persister.entity.JoinedSubclassEntityPersister;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.EntityType;
@@ -153,7 +152,7 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
     }
 
     private boolean spansTables() {
-        return entry.getPersister() instanceof JoinedSubclassEntityPersister
+        return HibernateInternals.isJoined(entry.getPersister(), entity.getClass())
                 || has(SecondaryTable.class)
                 || has(SecondaryTables.class);
     }

@@ -21,7 +21,6 @@ import org.hibernate.Session;
 import org.hibernate.SessionBuilder;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.exception.SQLGrammarException;
-import org.hibernate.internal.FilterImpl;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -139,7 +138,7 @@ final class SessionRefresh {
         List.copyOf(copies.getLoadQueryInfluencers().getEnabledFilterNames()).forEach(copies::disableFilter);
         for (String name : session.getLoadQueryInfluencers().getEnabledFilterNames()) {
             Filter filter = copies.enableFilter(name);
-            ((FilterImpl) session.getEnabledFilter(name)).getParameters().forEach((parameter, value) -> {
+            HibernateInternals.parametersOf(session.getEnabledFilter(name)).forEach((parameter, value) -> {
                 if (value instanceof Collection<?> list) {
                     filter.setParameterList(parameter, list);
                 } else {
