@@ -1,12 +1,16 @@
 package io.mandate.election.internal.sql;
 
+import io.mandate.election.spi.retry.LogText;
 import java.lang.reflect.InvocationTargetException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * All that the guard asks of a driver beyond JDBC. Each public method returns null with another driver, with a version
@@ -19,6 +23,8 @@ public final class DriverInternals {
     /** The flag {@code SERVER_STATUS_IN_TRANS} of MySQL's protocol. */
     private static final int IN_TRANSACTION = 1;
 
+    private static final Set<String> UNANSWERED = ConcurrentHashMap.newKeySet();
+
     private DriverInternals() {}
 
     /** Whether the last answer of MySQL said that a transaction is under way, as Connector/J has noted it. */
@@ -29,6 +35,7 @@ public final class DriverInternals {
                     ? null
                     : (Boolean) get(get(get(own, "getSession"), "getServerSession"), "inTransactionOnServer");
         } catch (ReflectiveOperationException | ClassCastException otherVersion) {
+            warnOnce("transaction-state", otherVersion);
             return null;
         }
     }
@@ -45,6 +52,7 @@ public final class DriverInternals {
                 default -> isInTransaction(connection);
             };
         } catch (ReflectiveOperationException | ClassCastException otherVersion) {
+            warnOnce("transaction-state", otherVersion);
             return null;
         }
     }
@@ -67,7 +75,20 @@ public final class DriverInternals {
             }
             return null;
         } catch (ReflectiveOperationException otherVersion) {
+            warnOnce("simple-query", otherVersion);
             return null;
+        }
+    }
+
+    /** A method that exists and throws, as on a closed connection, says nothing about the driver's version. */
+    private static void warnOnce(String question, Exception cause) {
+        if (!(cause instanceof InvocationTargetException) && UNANSWERED.add(question)) {
+            LoggerFactory.getLogger(DriverInternals.class)
+                    .warn(
+                            "driver-not-understood question={} cause=\"{}\" consequence=\"it counts as an"
+                                    + " unknown driver\" remedy=\"upgrade Mandate\"",
+                            question,
+                            LogText.escaped(cause.toString()));
         }
     }
 
