@@ -18,6 +18,6 @@ updates:
     schedule:
       interval: monthly
   - package-ecosystem: github-actions
-    directory: /
+    directories: ["/", "/.github/actions/*"]
     schedule:
       interval: weekly

@@ -23,7 +23,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - run: apt-get -q update && apt-get -qy install ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The released builds are made from the history.
           fetch-depth: 0

@@ -15,7 +15,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: echo "names=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
 
@@ -33,13 +33,13 @@ jobs:
         slice: ${{ fromJSON(needs.slices.outputs.names) }}
     steps:
       - run: apt-get -q update && apt-get -qy install ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The released builds are made from the history.
           fetch-depth: 0
       - uses: ./.github/actions/servers
       - if: matrix.slice == 'jdk25'
-        uses: actions/setup-java@v4
+        uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25

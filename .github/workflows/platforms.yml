@@ -23,10 +23,10 @@ jobs:
       # The tests of the etcd adapter run on an embedded node.
       MODULES: library/election,library/election-tests,library/testkit,library/stores/jdbc,library/stores/etcd
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17

@@ -7,10 +7,10 @@ runs:
         apt-get -qy install --no-install-recommends bzip2 curl maven openjdk-17-jdk-headless xz-utils
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: bash
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v7
       with:
         node-version: 22
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         micromamba-binary-path: /usr/local/bin/micromamba
         init-shell: none
