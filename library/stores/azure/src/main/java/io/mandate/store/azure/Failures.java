@@ -1,6 +1,7 @@
 package io.mandate.store.azure;
 
 import io.mandate.election.store.StoreException;
+import io.mandate.store.support.BusyStatus;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -61,8 +62,10 @@ final class Failures {
         }
         String text = options.store() + " did not " + request + " a blob: ";
         if (code.isEmpty()) {
-            return new StoreException(text + "the answer " + answer.statusCode()
-                    + " is not that of Azure Storage; see whether the address is right, and a proxy is between");
+            String remedy = BusyStatus.remedy(answer.statusCode())
+                    .orElse("see whether the address is right, and a proxy is between");
+            return new StoreException(
+                    text + "the answer " + answer.statusCode() + " is not that of Azure Storage; " + remedy);
         }
         Matcher message = MESSAGE.matcher(answer.body());
         String remedy = REMEDIES.get(code);

@@ -1,6 +1,7 @@
 package io.mandate.store.azure;
 
 import io.mandate.store.support.BearerToken;
+import io.mandate.store.support.BusyStatus;
 import io.mandate.store.support.Json;
 import io.mandate.store.support.RenewedCredential.Issued;
 import io.mandate.text.TextFile;
@@ -68,9 +69,11 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
         HttpResponse<String> answer = send(request);
         String body = answer.body();
         if (answer.statusCode() != OK) {
+            String remedy = BusyStatus.remedy(answer.statusCode())
+                    .orElse("see whether this process has a managed identity, and which one AZURE_CLIENT_ID names");
             throw new IllegalStateException(request.uri().getHost() + " gave no access token ("
                     + answer.statusCode() + " " + body.substring(0, Math.min(body.length(), SHOWN_CHARS_MAX))
-                    + "): see whether this process has a managed identity, and which one AZURE_CLIENT_ID names");
+                    + "): " + remedy);
         }
         Json grant = parse(body);
         String token = BearerToken.checked(grant.text("access_token"));

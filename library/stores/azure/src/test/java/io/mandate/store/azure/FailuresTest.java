@@ -7,6 +7,8 @@ import io.mandate.fixtures.http.ScriptedServer;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a user reads when Azure does not do what it is asked for. */
 class FailuresTest {
@@ -67,5 +69,13 @@ class FailuresTest {
         AzureBlobOptions options = AzureBlobOptions.of("account", "elections");
         assertThatThrownBy(() -> options.withEndpoint(URI.create("https://account-secondary.blob.core.windows.net")))
                 .hasMessageContaining("leave out '-secondary'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"429, limits requests", "502, is overloaded or down"})
+    void aBusyProxyIsNoWrongAddress(int status, String advice) {
+        assertThat(failureOfWrite(status, "", "<html>Later</html>"))
+                .contains(status + "", advice)
+                .doesNotContain("address");
     }
 }

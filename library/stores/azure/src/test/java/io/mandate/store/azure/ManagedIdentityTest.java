@@ -12,6 +12,8 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Where tokens come from, by what Azure puts into the environment of a process. */
 class ManagedIdentityTest {
@@ -163,6 +165,19 @@ class ManagedIdentityTest {
             assertThatIllegalStateException()
                     .isThrownBy(identity::get)
                     .withMessageContaining("without an access token");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"429, limits requests", "500, is overloaded or down"})
+    void aBusyServiceIsNoMissingIdentity(int status, String advice) {
+        try (ScriptedServer service = new ScriptedServer(always(status, "Later"))) {
+            ManagedIdentity identity = new ManagedIdentity(Map.of("AZURE_POD_IDENTITY_AUTHORITY_HOST", service.url()));
+
+            assertThatIllegalStateException()
+                    .isThrownBy(identity::get)
+                    .withMessageContaining(advice)
+                    .withMessageNotContaining("AZURE_CLIENT_ID");
         }
     }
 }

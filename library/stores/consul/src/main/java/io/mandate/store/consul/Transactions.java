@@ -1,6 +1,7 @@
 package io.mandate.store.consul;
 
 import io.mandate.election.store.StoreException;
+import io.mandate.store.support.BusyStatus;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +91,7 @@ final class Transactions {
         } else if (answer.statusCode() >= SERVER_ERROR) {
             remedy = "see whether most of its servers run";
         } else {
-            remedy = "see whether this is the address of its HTTP API";
+            remedy = BusyStatus.remedy(answer.statusCode()).orElse("see whether this is the address of its HTTP API");
         }
         return new StoreException(store + " did not " + request + " records (" + answer.statusCode() + " "
                 + text.substring(0, Math.min(text.length(), SHOWN_CHARS_MAX)) + "): " + remedy);

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Answers that would pass for a record that was never written. */
+/** Answers that would pass for a record that was never written, or for a wrong address. */
 class DoubtfulAnswersTest {
     @ParameterizedTest
     @CsvSource({
@@ -25,6 +25,18 @@ class DoubtfulAnswersTest {
                 ConsulRecords records = new ConsulRecords(
                         ConsulOptions.of(URI.create(agent.url())).withTimeout(Duration.ofSeconds(30)))) {
             assertThatThrownBy(records.readAll(List.of("lease/1"))::join).hasMessageContaining(message);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"429, limits requests", "503, most of its servers run"})
+    void aBusyAgentIsNoWrongAddress(int status, String advice) {
+        try (ScriptedServer agent = new ScriptedServer(ScriptedServer.always(status, "Later"));
+                ConsulRecords records = new ConsulRecords(
+                        ConsulOptions.of(URI.create(agent.url())).withTimeout(Duration.ofSeconds(30)))) {
+            assertThatThrownBy(records.readAll(List.of("lease/1"))::join)
+                    .hasMessageContaining(advice)
+                    .hasMessageNotContaining("address");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import io.mandate.store.support.BusyStatus;
 import io.mandate.store.support.Json;
 import java.net.http.HttpResponse;
 import java.time.DateTimeException;
@@ -70,8 +71,11 @@ final class Answer {
         String message = object.text("message");
         if (message.isEmpty()) {
             String text = response.body().strip();
-            return " answered " + status() + ", but not as an API server does: see whether the address is right, and"
-                    + " whether a proxy is between: " + text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX));
+            String shown = text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX));
+            return BusyStatus.remedy(status())
+                    .map(remedy -> " refused or failed (" + (status() + " " + shown).strip() + "): " + remedy)
+                    .orElse(" answered " + status() + ", but not as an API server does: see whether the address is"
+                            + " right, and whether a proxy is between: " + shown);
         }
         return " refused or failed (" + status() + "): " + message + remedy(message, namespace);
     }

@@ -166,4 +166,15 @@ class LeaseObjectsTest {
 
         assertFails(write("")).hasMessageContaining("kubectl create namespace apps");
     }
+
+    @ParameterizedTest
+    @CsvSource({"429, Too many requests, limits requests", "503, <h1>No upstream</h1>, is overloaded or down"})
+    void aBusyServerThatAnswersInPlainTextIsNoWrongAddress(int status, String body, String advice) {
+        server.become((request, exchange) -> {
+            exchange.getResponseHeaders().set("Retry-After", "600");
+            ScriptedServer.reply(exchange, status, body);
+        });
+
+        assertFails(read()).hasMessageContainingAll(status + "", body, advice).hasMessageNotContaining("address");
+    }
 }
